@@ -98,6 +98,7 @@ type Mutex struct {
 	// TryLock makes one attempt, and reports false when somebody else has the lock.
 	TryLock func(ctx context.Context) (bool, error)
 	// Taken reports whether an error of Lock says that somebody else has the lock. Lock is then called again.
+	// Without a fault, any other error before the end of ctx gets the warning undeclared-error.
 	Taken func(err error) bool
 	// Until is when the present hold ends by itself, as the lock sees it and package time shows it. Without it a hold is
 	// relied on for the lease, from the request that won it, or until its unlock if the lock renews.
@@ -309,16 +310,16 @@ func (h *handle) Traits() declared.Traits {
 	return declared.Traits{
 		TryLock: h.Mutex.TryLock != nil, Token: h.Mutex.Token != nil, Callback: h.machine.callback,
 		IsLocked: h.IsLocked != nil, IsHeld: h.IsHeld != nil, PerCall: h.with != nil,
-		IgnoresLease: !h.machine.leaseRead.Load(),
+		IgnoresLease: !h.machine.leaseRead.Load(), Taken: h.Taken != nil,
 	}
 }
 
-func (h *handle) taken(err error) bool { return err != nil && h.Taken != nil && h.Taken(err) }
+func (h *handle) IsRefusal(err error) bool { return err != nil && h.Taken != nil && h.Taken(err) }
 
 func (h *handle) Lock(ctx context.Context) error {
 	for {
 		err := h.Mutex.Lock(ctx)
-		if ctx.Err() != nil || !h.taken(err) {
+		if ctx.Err() != nil || !h.IsRefusal(err) {
 			return err
 		}
 		h.clock.Sleep(h.pause) // a lock that refuses at once would be asked for ever within one instant
@@ -336,7 +337,7 @@ func (h *handle) TryLockFor(ctx context.Context, wait time.Duration) (bool, erro
 	limited, done := limitWait(ctx, wait)
 	err := h.Lock(limited)
 	defer done(err == nil)
-	if h.taken(err) || limited.Err() != nil && ctx.Err() == nil && errors.Is(err, context.DeadlineExceeded) {
+	if h.IsRefusal(err) || limited.Err() != nil && ctx.Err() == nil && errors.Is(err, context.DeadlineExceeded) {
 		return false, nil // it has waited in vain
 	}
 	return err == nil, err

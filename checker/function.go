@@ -52,6 +52,10 @@ var declaredJudges = []struct {
 		func(j *history.Job) bool { return j.Every > 0 },
 	},
 	{
+		propertyJudge{EveryPeriod, "no period is skipped", (*Timeline).judgeEveryPeriod},
+		func(j *history.Job) bool { return j.Every > 0 && !j.MaySkip },
+	},
+	{
 		propertyJudge{Invariant, "the invariant holds when the calls have ended", (*Timeline).judgeInvariant},
 		func(j *history.Job) bool { return j.Invariant },
 	},

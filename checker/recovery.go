@@ -154,7 +154,7 @@ func (tl *Timeline) judgeErrors(log *lockLog, f *findings) {
 // their own, or their client's. A wait of 1 ns was over before the call.
 func (tl *Timeline) timedOut(o *operation) bool {
 	call := &tl.Events[o.call]
-	return call.Wait > 0 && tl.Events[o.ret].Time-call.Time >= call.Wait-call.Wait/timeoutPart-time.Nanosecond
+	return tolerance.TimedOut(call.Wait, tl.Events[o.ret].Time-call.Time)
 }
 
 // wonTooLate reports whether an acquire succeeded when its context had expired, to which the lock may tie the hold.

@@ -13,8 +13,6 @@ const (
 	amplePart = 2
 	// errorsInRow is how many errors one after another, and no success, show that a client cannot acquire any more.
 	errorsInRow = 3
-	// A lock may give up a timeoutPart of its timeout early, because it rounds the time or its clock runs fast.
-	timeoutPart = 100
 )
 
 // Leases.

@@ -41,6 +41,9 @@ const (
 	InterleavingError Warning = "interleaving-error" // a call fails only if its steps interleave with another's
 	ErrorAfterWork    Warning = "error-after-work"   // a call fails although its work is complete
 
+	// UndeclaredError says that an acquire fails without a fault, with an error that Taken rejects. "all" leaves it out.
+	UndeclaredError Warning = "undeclared-error"
+
 	// What a caller has to know of the lock's interface. Many correct locks have these, so "all" leaves them out.
 	AssumedDeadline Warning = "assumed-deadline" // the caller has to work out for itself when its hold ends
 	LateLossSignal  Warning = "late-loss-signal" // a loss is signalled for a hold that was released with success
@@ -78,6 +81,11 @@ const (
 	LeakedWatches       Warning = "leaked-watches"
 	LeakedConnections   Warning = "leaked-connections"
 	LeakedGoroutines    Warning = "leaked-goroutines"
+
+	// These accumulate too, and are newer than "all".
+	LeakedThreads Warning = "leaked-threads"
+	LeakedTasks   Warning = "leaked-tasks"
+	LeakedTimers  Warning = "leaked-timers"
 )
 
 // Warnings lists all warnings.
@@ -90,7 +98,7 @@ func Warnings() []Warning {
 		LeakedKeys, LeakedSubscriptions, LeakedSessions, LeakedNodes, LeakedWatches, LeakedConnections, LeakedGoroutines,
 		StaleSession, UnsignalledLoss, UnreplicatedHold, NoLockDelay,
 		Leftover, EndlessRenewal, SkippedRelease, CancelledUnlock, MissedTimeout, ExpiredGrant, NeedlessRefusal,
-		SequenceOverflow, RemovedNode,
+		SequenceOverflow, RemovedNode, UndeclaredError, LeakedThreads, LeakedTasks, LeakedTimers,
 	}
 }
 
@@ -99,7 +107,7 @@ var onlyByName = []Warning{
 	AssumedDeadline, LateLossSignal, IgnoredLoss, InterleavingError, ErrorAfterWork, UnknownLockKeys,
 	StaleSession, UnsignalledLoss, UnreplicatedHold, NoLockDelay,
 	Leftover, EndlessRenewal, SkippedRelease, CancelledUnlock, MissedTimeout, ExpiredGrant, NeedlessRefusal,
-	SequenceOverflow, RemovedNode,
+	SequenceOverflow, RemovedNode, UndeclaredError, LeakedThreads, LeakedTasks, LeakedTimers,
 }
 
 // ParseWarnings reads names of warnings with commas between them, or "all". That leaves out the warnings that many

@@ -16,6 +16,8 @@ type Job struct {
 	Longest time.Duration `json:"longest"`
 	// Every is for how long a call may keep the next one from working.
 	Every time.Duration `json:"every,omitzero"`
+	// Calendar says that the periods are known to begin at midnight in UTC, and at each multiple of Every after it.
+	Calendar bool `json:"calendar,omitzero"`
 	// Stops says that the job cancels its work when it loses the lock.
 	Stops bool `json:"stops,omitzero"`
 	// Concurrent says that the threads of a machine make calls at the same time.

@@ -80,6 +80,11 @@ const (
 	AfterWork     Stage = "after-work"
 	InBackground  Stage = "background"
 	OnStop        Stage = "stop"
+
+	// The calls of a lock.
+	InAcquire Stage = "acquire"
+	InRelease Stage = "release"
+	InExtend  Stage = "extend"
 )
 
 // TTL is one that an application gave a key, with the lease that it was to have.
@@ -119,6 +124,9 @@ func (c *Calls) Add(next *Calls) {
 		c.TTL = next.TTL
 	}
 }
+
+// JoinErrors adds the errors of new kinds to a list, which keeps the first few.
+func JoinErrors(list, more []Error) []Error { return union(list, more, Error.Same) }
 
 // Same reports whether two errors differ at most in their data.
 func (e Error) Same(other Error) bool {

@@ -24,7 +24,7 @@ func writeCoverage(in *source.LockSource, out io.Writer, rows []*campaign.Row, d
 	for _, lock := range in.Described() {
 		own := decide.Of(rows, lock.Name)
 		failsIt := func(d decide.Defect) bool { return d.Shows() && d.Row.Implementation == lock.Name }
-		var lines []string
+		lines := summary.LockErrors(own)
 		for _, a := range summary.Applications(own) {
 			if lines = summary.Calls(&a, own, verbose); !verbose && slices.ContainsFunc(decided.Defects, failsIt) {
 				lines = summary.CallErrors(&a, own, verbose)

@@ -23,6 +23,7 @@ var violationWords = map[checker.Property]string{
 	checker.Recovery: "no recovery", checker.SessionExpiry: "leftovers of sessions",
 	checker.Liveness: "liveness violations", checker.LockCode: "panics or failed assertions",
 	checker.Invariant: "a broken invariant", checker.OncePerPeriod: "repeats in one period",
+	checker.EveryPeriod: "skipped periods",
 }
 
 // findWords completes "runs with ..." for one thing that a sweep counts: a bug pattern, a property, or any violation.

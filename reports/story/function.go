@@ -135,9 +135,9 @@ func (w wording) ofFunction() string {
 			return w.say("%s's work failed at %s", w.thread(), e.Time)
 		}
 		return w.say("%s's work was cancelled at %s", w.thread(), e.Time)
-	case cause.CallEnded, cause.Skipped:
+	case cause.CallEnded, cause.Skipped, cause.SkippedDue:
 		text := w.say("%s's %s returned at %s", w.thread(), subject, e.Time)
-		if w.Fact == cause.Skipped {
+		if w.Fact != cause.CallEnded {
 			text += " without having worked"
 		}
 		if e.Error != "" {

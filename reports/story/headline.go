@@ -62,6 +62,7 @@ var labels = map[string]string{
 
 	checker.KindReleasedEarly:   "The work ran without the lock",
 	checker.KindLeftBehind:      "The lock was left behind",
+	checker.KindSkippedPeriod:   "A period had no work",
 	checker.KindRepeated:        "The work was done twice in one period",
 	checker.KindBrokenInvariant: "The invariant does not hold",
 	checker.KindNoWork:          "The work is not done any more",

@@ -1,6 +1,11 @@
 package campaign
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/scenarios/internal/plan"
+)
 
 // CaseResult is the result of an enumerated case in its first seed. Later seeds repeat it with other timing.
 type CaseResult struct {
@@ -18,7 +23,10 @@ func (row *rowRun) noteCase(place int, t *Tally) {
 		return
 	}
 	result := CaseResult{Passed: len(t.Cases) == 1 && t.Cases[0].Reached > 0 && t.Cases[0].Violated == 0}
-	if i := slices.IndexFunc(t.Defects, func(d Defect) bool { return d.Property != Leaks }); i >= 0 {
+	// A record can be older than the check for skipped periods, unless it has a case that came with that check.
+	beginsPeriod := len(t.Cases) == 1 && plan.BeginsPeriod(t.Cases[0].Role)
+	canRegress := func(d Defect) bool { return d.Property != Leaks && (d.Property != checker.EveryPeriod || beginsPeriod) }
+	if i := slices.IndexFunc(t.Defects, canRegress); i >= 0 {
 		result = CaseResult{Defect: new(t.Defects[i])}
 	}
 	if row.FirstPass == nil {

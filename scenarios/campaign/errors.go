@@ -25,6 +25,7 @@ func blame(seed uint64, file string, line int) Blame {
 }
 
 func (t *Tally) joinErrors(next *Tally) {
+	t.Errors = tally.JoinErrors(t.Errors, next.Errors)
 	if t.Blame = cmp.Or(t.Blame, next.Blame); next.Calls != nil {
 		t.Calls = cmp.Or(t.Calls, &tally.Calls{})
 		t.Calls.Add(next.Calls)

@@ -44,6 +44,8 @@ type Tally struct {
 	Defects []Defect `json:"defects,omitempty"` // sorted by name
 	// Calls counts how those of a job or a leader loop ended; nil for a lock.
 	Calls *tally.Calls `json:"calls,omitempty"`
+	// Errors has each kind of error in which a call of a user-supplied lock ended without a fault or a timeout.
+	Errors []tally.Error `json:"errors,omitempty"`
 	// Blame is of the first seed of Failures or Unsupported whose line is known.
 	Blame Blame `json:"blame,omitzero"`
 }
@@ -102,7 +104,7 @@ func tallyOf(seed uint64, outcome *runner.Outcome, faults int) Tally {
 		return t
 	}
 	t := Tally{Ran: 1, Hash: outcome.Hash, Faults: make([]tally.Fault, faults), Marks: slices.Clone(outcome.Marks)}
-	t.Calls, t.Blame = outcome.Calls, blame(seed, outcome.Refused.File, outcome.Refused.Line)
+	t.Calls, t.Errors, t.Blame = outcome.Calls, outcome.Errors, blame(seed, outcome.Refused.File, outcome.Refused.Line)
 	if tl := outcome.Timeline; tl != nil && tl.Unsupported() != "" {
 		t.Unsupported = remark(seed, tl.Unsupported())
 	}

@@ -41,14 +41,18 @@ func (r *run) countCall(call *functionCall, err error) {
 	}
 }
 
-// noteError lists an error of the application. provoked says that the scenario has made the call's work fail.
-func (r *run) noteError(stage tally.Stage, err error, provoked bool) {
+func errorOf(stage tally.Stage, err error) tally.Error {
 	text, at := lockcode.Describe(err)
 	kind := lockcode.KindOf(text)
 	if runes := []rune(text); len(runes) > mostErrorRunes {
 		text = string(runes[:mostErrorRunes]) + "..."
 	}
-	one := []tally.Error{{Stage: stage, Text: visible.Line(text), Kind: kind, File: at.File, Line: at.Line}}
+	return tally.Error{Stage: stage, Text: visible.Line(text), Kind: kind, File: at.File, Line: at.Line}
+}
+
+// noteError lists an error of the application. provoked says that the scenario has made the call's work fail.
+func (r *run) noteError(stage tally.Stage, err error, provoked bool) {
+	one := []tally.Error{errorOf(stage, err)}
 	if provoked || r.disturbed() {
 		r.account.Add(&tally.Calls{FaultErrors: one})
 	} else {

@@ -39,8 +39,7 @@ func (c *testCase) answer(t *testing.T, q survey.Request) (reply survey.Reply, e
 			Recovery: c.entry.Recovery, LongestLease: c.footprint.locks.LongestLease(c.entry.Lease),
 		}
 	case survey.Period:
-		err = s.tryPeriod()
-		reply.Period = survey.PeriodFacts{Period: s.Period, Exits: s.Exits}
+		reply.Period, err = s.surveyPeriods()
 	default:
 		reply.BaseRun, err = s.takeSteps(e.Cases()[q.Case])
 	}

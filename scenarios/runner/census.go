@@ -18,6 +18,8 @@ const (
 	freshNames = 2
 	// longRest outlasts the timers with which locks tidy up.
 	longRest = 10 * time.Minute
+	// mostRestEvents ends that rest early if only threads, tasks or timers grow.
+	mostRestEvents = 20_000
 )
 
 // Leaks are warnings, so a count fails the recovery check only if a call does.
@@ -30,32 +32,74 @@ func (c *testCase) inspected() bool { return len(c.setup.Plan) == 0 && c.setup.S
 func (d *director) measureGrowth(c *client) {
 	var counts []warning.Census
 	for len(counts) < 3 {
-		for range censusRounds {
-			if !d.round(c) {
-				return
-			}
+		if !d.rounds(c, censusRounds) {
+			return
 		}
-		d.pass(tolerance.LeftoverLeases*d.scenario.Lease + clientTimeout)
 		if counts = append(counts, d.census()); len(counts) == 2 && counts[1].Exceeds(counts[0]) == nil {
 			return
 		}
 	}
 	growing := slices.DeleteFunc(counts[2].Exceeds(counts[1]), func(name scenarios.Warning) bool {
 		// A pool also grows now and then, when a periodic request of the client library meets one of the lock.
-		rarely := name == scenarios.LeakedConnections && counts[2][name]-counts[0][name] < censusRounds
+		pooled := name == scenarios.LeakedConnections || isBackground(name)
+		rarely := pooled && counts[2][name]-counts[0][name] < censusRounds
 		return counts[1][name] <= counts[0][name] || rarely
 	})
 	if len(growing) == 0 {
 		return
 	}
-	d.rest()
+	d.restFor(growing)
 	rested := d.census()
 	d.recording.growth = warning.Growth{Before: counts[0], After: warning.Census{}, Rounds: 2 * censusRounds}
+	var unclear []scenarios.Warning
 	for _, name := range growing {
 		if rested[name] > counts[1][name] {
 			d.recording.growth.After[name] = rested[name]
+		} else if isBackground(name) && rested[name] >= len(counts)*censusRounds {
+			unclear = append(unclear, name)
 		}
 	}
+	d.measureBetweenRests(c, unclear, rested)
+}
+
+// measureBetweenRests finds a leak beside timers that end by themselves, which have inflated the earlier counts.
+func (d *director) measureBetweenRests(c *client, names []scenarios.Warning, before warning.Census) {
+	growth := d.recording.growth
+	if len(names) == 0 || !d.rounds(c, growth.Rounds) {
+		return
+	}
+	d.restFor(names)
+	after := d.census()
+	for _, name := range names {
+		if after[name]-before[name] >= censusRounds {
+			growth.Before[name], growth.After[name] = before[name], after[name]
+		}
+	}
+}
+
+// rounds makes some, lets their leftovers expire, and reports whether all calls have worked.
+func (d *director) rounds(c *client, count int) bool {
+	for range count {
+		if !d.round(c) {
+			return false
+		}
+	}
+	d.pass(tolerance.LeftoverLeases*d.scenario.Lease + clientTimeout)
+	return true
+}
+
+func isBackground(name scenarios.Warning) bool {
+	return name == scenarios.LeakedThreads || name == scenarios.LeakedTasks || name == scenarios.LeakedTimers
+}
+
+// restFor gives what is growing the time to end. Leaked timers can keep firing, and must not cost the run its verdict.
+func (d *director) restFor(growing []scenarios.Warning) {
+	if slices.ContainsFunc(growing, func(name scenarios.Warning) bool { return !isBackground(name) }) {
+		d.rest()
+		return
+	}
+	limit := d.runaway.steps + mostRestEvents
+	d.world.RunUntil(d.world.Now()+longRest, func() bool { return d.over() || d.runaway.steps > limit })
 }
 
 // round takes the lock through its paths: a hold that outlasts its lease, and then contention.
@@ -150,7 +194,7 @@ func (d *director) measureNames(c *client) {
 			return
 		}
 	}
-	d.rest()
+	d.restFor(growing)
 	rested, perName := d.nameCensus(freshNames), warning.Census{}
 	for _, name := range growing {
 		perName[name] = (rested[name] - first[name]) / freshNames
@@ -192,6 +236,10 @@ func (r *run) census() warning.Census {
 			// A client of a Cluster may take hours to meet all nodes, so the first connection to each does not count.
 			n[scenarios.LeakedConnections] += c.process.Connections() - c.process.Peers()
 			n[scenarios.LeakedGoroutines] += len(c.process.Goroutines())
+			background := c.process.Background()
+			n[scenarios.LeakedThreads] += background.Threads
+			n[scenarios.LeakedTasks] += background.Tasks
+			n[scenarios.LeakedTimers] += background.Timers
 		}
 	}
 	return n

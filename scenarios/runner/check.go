@@ -61,6 +61,7 @@ func (c *testCase) warn(rec *recording) {
 	if checker.Overall(rec.outcome.Verdicts) == checker.Violated {
 		return // an incident would mostly report the same bug again
 	}
+	rec.reportLockErrors()
 	for name, incident := range warning.Incidents(seen) {
 		rec.raise(name, incident, incident.Text)
 	}

@@ -330,6 +330,9 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 			c.run.recorder.hold(c, now)
 		}
 	})
+	if err != nil && (step.Verb == scenarios.Lock || !c.mayBeRefusal(lock, err)) { // Lock retries after a refusal
+		c.noteLockError(tally.InAcquire, err)
+	}
 	if held && (closed(c.lost) || c.caller.cancelled()) {
 		c.believes() // the hold is empty, even if the program releases it without looking
 	}
@@ -520,6 +523,7 @@ func (c *client) unlock(step scenarios.Step) (err error) {
 				c.run.recorder.letGo(c, slot)
 			}
 		})
+		c.noteLockError(tally.InRelease, err)
 		c.settled(err)
 		last := !retry
 		retry = step.Retry

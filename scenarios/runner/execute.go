@@ -69,6 +69,7 @@ type recording struct {
 	growth     warning.Growth
 	leftovers  []warning.Leftover
 	lateSignal *history.Event // see warning.Recording
+	lockErrors []lockError
 	warnings   []warning.Finding
 	recovery   recovery
 	gap        gap
@@ -302,6 +303,9 @@ func (c *testCase) header() history.Header {
 		},
 	}
 	c.policy.describe(&h)
+	if c.footprint.calendar {
+		h.Job.Calendar = true
+	}
 	return h
 }
 

@@ -24,6 +24,8 @@ type footprint struct {
 	locks lockkeys.Set
 	// onlyCall is nil, unless the job does its work in the first call and skips the next.
 	onlyCall plan.WorkingCall
+	// calendar is history.Job.Calendar.
+	calendar bool
 	// refusal says why no run of the application can have a verdict.
 	refusal string
 	// relayed says that a goroutine of the client library sends the requests of its calls.

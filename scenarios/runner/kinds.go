@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
 )
@@ -77,6 +78,7 @@ func (c *client) extend() error {
 			c.run.recorder.letGo(c, now.slot)
 		}
 	})
+	c.noteLockError(tally.InExtend, err)
 	c.settled(err)
 	return err
 }

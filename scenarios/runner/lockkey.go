@@ -27,7 +27,7 @@ func (c *testCase) learnApplication(t *testing.T) (err error) {
 func (x *keyExperiment) footprint() footprint {
 	options := x.policy.options
 	found := lockkeys.Find(x, lockkeys.Program{Lease: x.entry.Lease, Calls: options.Calls, Repeats: options.Repeats})
-	f := footprint{locks: found, keys: found.Names, onlyCall: x.onlyCall()}
+	f := footprint{locks: found, keys: found.Names, onlyCall: x.onlyCall(), calendar: x.followsCalendar()}
 	if found.Unmatched != "" {
 		f.refusal = fmt.Sprintf("the declared lock key %q matches no key; before its work the %s writes %s: correct the "+
 			"pattern, in which * stands for any text", found.Unmatched, x.policy.subject.Name, warning.Keys(found.Candidates))

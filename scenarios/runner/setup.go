@@ -131,6 +131,8 @@ type Outcome struct {
 	Output []sim.Output
 	// Calls counts how those of a job or a leader loop ended; nil for a lock.
 	Calls *tally.Calls `json:",omitempty"`
+	// Errors has each kind of error in which a call of a user-supplied lock ended without a fault or a timeout.
+	Errors []tally.Error `json:",omitempty"`
 	// Refused is the line at which the code did something that is not simulated, if that is known.
 	Refused evidence.Frame `json:",omitzero"`
 	// Case is set in a scenario with enumerated cases, and Survey if the setup has asked for it.

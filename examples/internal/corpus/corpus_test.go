@@ -11,6 +11,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	tier "github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/verify"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
@@ -68,6 +69,9 @@ func TestRows(t *testing.T) {
 }
 
 func (r row) skipIfUnavailable(t *testing.T) {
+	if r.slow {
+		tier.ForRelease(t)
+	}
 	if r.race && !slices.Contains(locktest.VisibleFlags(), "-race") {
 		t.Skip("needs -race")
 	}

@@ -16,7 +16,7 @@ func allRows() []row {
 		idiomRows, statementRows,
 		formsRows, kindRows, operationRows, scenarioRows, conditionRows, defectsRows, trialRows, guestRows, guestJobRows,
 		names, rules, misleading, extremeRows, jobRows, jobMarginRows, stepRows, handlerRows, loopRows, reachRows,
-		callErrorRows, lockKeyRows, usedRows,
+		callErrorRows, lockKeyRows, usedRows, faultlessRows,
 	)
 }
 
@@ -68,6 +68,8 @@ type row struct {
 	// conditions lists those that the bug needs. One of them must remain when the suite's find is shrunk.
 	conditions []string
 
+	// slow leaves the row to the tests of a release.
+	slow bool
 	// race says that the row needs the race detector. It is skipped without -race.
 	race bool
 	// missed says why the default suite does not find the bug by itself.

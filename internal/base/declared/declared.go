@@ -10,7 +10,7 @@ const TryTimeout = time.Second
 // Traits are the facts about one handle that its methods do not show.
 type Traits struct {
 	// These say that the Mutex has such a function.
-	TryLock, Token, IsLocked, IsHeld bool
+	TryLock, Token, IsLocked, IsHeld, Taken bool
 	// PerCall says that the handle makes a lock for each Request.
 	PerCall bool
 	// Callback says that the lock runs the critical section itself.
@@ -21,6 +21,12 @@ type Traits struct {
 
 // Handle is the lock that is made of a Mutex.
 type Handle interface{ Traits() Traits }
+
+// IsRefusal reports whether a lock has declared that an error means "somebody else has it". It runs the lock's code.
+func IsRefusal(lock any, err error) bool {
+	h, ok := lock.(interface{ IsRefusal(error) bool })
+	return ok && h.IsRefusal(err)
+}
 
 // Of returns the traits of a lock. One that is no Handle has none.
 func Of(lock any) Traits {

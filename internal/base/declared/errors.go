@@ -1,9 +1,13 @@
 package declared
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 )
+
+// ErrNotExtended is the refusal of an extension in a language whose locks return false for that.
+var ErrNotExtended = errors.New("extend returned false")
 
 // ErrorSink is a StandIn that is told of an error which has ended a background task, and which no call returns.
 type ErrorSink interface{ Raised(err error) }

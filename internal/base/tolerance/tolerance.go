@@ -17,3 +17,9 @@ func Clock(lease time.Duration) time.Duration { return lease/100 + 2*time.Millis
 
 // TTL is by how much a lock's TTL may differ from its lease, through a margin or rounding.
 func TTL(lease time.Duration) time.Duration { return lease / 10 }
+
+// TimedOut reports whether a call has used up its timeout, which is 0 if it has none. A lock may give up 1 % early,
+// because it rounds the time or its clock runs fast.
+func TimedOut(timeout, took time.Duration) bool {
+	return timeout > 0 && took >= timeout-timeout/100-time.Nanosecond
+}

@@ -21,9 +21,12 @@ var functionChecks = map[cause.Fact]func(claim) bool{
 	},
 	cause.WorkEnded: func(c claim) bool { return c.Event.F == history.Release && c.Event.Command != "" },
 	cause.CallEnded: func(c claim) bool { return c.Event.F == history.Return },
-	cause.Skipped: func(c claim) bool {
-		next := c.event(func(e *history.Event) bool { return e.Index == c.Event.Index+1 })
-		return c.Event.F == history.Return && next.F == history.Acquire && next.Type == history.Fail
+	cause.Skipped:   claim.skipped,
+	cause.SkippedDue: func(c claim) bool {
+		period := c.Event.Clock.Truncate(c.Header.Job.Every)
+		return c.skipped() && c.event(func(e *history.Event) bool {
+			return won(e) && e.Time < c.Event.Time && !e.Clock.Before(period)
+		}) == nil
 	},
 	cause.Marked: func(c claim) bool {
 		call, _ := c.call(c.request)
@@ -80,6 +83,11 @@ var functionChecks = map[cause.Fact]func(claim) bool{
 	cause.DataWrite: func(c claim) bool { return c.accessed(true) },
 	cause.Broken:    func(c claim) bool { return c.Event.F == history.Asserted && c.Event.Error != "" },
 	cause.Stopped:   func(c claim) bool { return c.Event.F == history.Stop },
+}
+
+func (c claim) skipped() bool {
+	next := c.event(func(e *history.Event) bool { return e.Index == c.Event.Index+1 })
+	return c.Event.F == history.Return && next.F == history.Acquire && next.Type == history.Fail
 }
 
 // accessed checks an access to the data, and whether its call had the lock.

@@ -33,7 +33,7 @@ func classOf(p checker.Property, kind string) string {
 		return classErrors
 	case kind == checker.KindIllegalQuery:
 		return classQuery
-	case p == checker.OncePerPeriod:
+	case p == checker.OncePerPeriod, p == checker.EveryPeriod:
 		return classPeriod
 	case p == checker.Invariant:
 		return classData

@@ -101,6 +101,11 @@ func Candidates(verdicts []checker.Verdict, counts func(checker.Property) bool, 
 			}
 		}
 	}
+	// A run that also skips a period keeps the name under which an earlier release has reported it.
+	isSkip := func(x Violated) bool { return x.Property == checker.EveryPeriod }
+	if slices.ContainsFunc(all, func(x Violated) bool { return !isSkip(x) }) {
+		all = slices.DeleteFunc(all, isSkip)
+	}
 	rank := func(x Violated) int {
 		switch x.Violation.Kind {
 		case checker.KindOverlap, checker.KindTwoLeaders, checker.KindStuck, checker.KindBlocked, checker.KindKeyOrder:

@@ -38,6 +38,8 @@ func (a *analysis) functionFacts() []Clause {
 		return a.brokenInvariant()
 	case checker.KindRepeated:
 		return a.repeated()
+	case checker.KindSkippedPeriod:
+		return a.skippedPeriod()
 	case checker.KindLeftBehind:
 		return a.leftBehind()
 	case checker.KindNoWork, checker.KindNoDuty:

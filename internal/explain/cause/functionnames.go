@@ -9,6 +9,7 @@ const (
 	WorkEnded   Fact = "work-ended"   // the work failed or was cancelled with Event
 	CallEnded   Fact = "call-ended"   // the job or loop returned with Event
 	Skipped     Fact = "skipped"      // the call that ended with Event did no work
+	SkippedDue  Fact = "skipped-due"  // the same, in a period that had no work
 	Marked      Fact = "marked"       // Request created Value after the work of its call had ended
 	LetGo       Fact = "let-go"       // Request deleted Value, which its own machine had written
 	OtherKey    Fact = "other-key"    // Request wrote Value, and Other, of another machine, had written another key
@@ -71,6 +72,9 @@ var jobRows = []*Kind{
 	row("period/repeated/stale-read", "a call reads the period's marker before it has the lock, and not again",
 		has(Outdated), has(Worked)).or(has(DataRead), has(Worked)),
 	row("period/repeated/not-marked", "nothing keeps a second call from doing the work of the period", has(Worked)),
+	row("period/skipped/claimed", "a call takes the lock for a new period, keeps it, and does no work",
+		has(Wrote), has(SkippedDue)),
+	row("period/skipped/refused", "each call of a new period returns without doing the work", has(SkippedDue)),
 
 	row("stuck/leaked/refreshed", "a call that is refused renews the key of another, which then does not expire",
 		has(Refreshed), has(Stayed)),

@@ -58,3 +58,32 @@ func (a *analysis) outdatedInStore(work *history.Event) []Clause {
 	}
 	return nil
 }
+
+// skippedPeriod explains why a call did not do the work that was due.
+func (a *analysis) skippedPeriod() []Clause {
+	returned := a.cited(isReturn)
+	skip, call := Clause{Fact: SkippedDue, Event: returned}, a.callOf(returned)
+	for _, v := range a.State(returned.Time) {
+		if !a.Index.IsLock(v.Key) || !v.Writer.IsRequest() || v.Writer.Op == none {
+			continue
+		}
+		if result := a.Result(v.Writer.Op); result == nil || result.Type != history.Fail {
+			continue
+		}
+		claim := a.of(Wrote, v.Writer)
+		claim.Value = v
+		if end := v.Previous; end != nil && end.By.Kind == evidence.Expired {
+			return []Clause{a.lost(end), claim, skip}
+		}
+		return []Clause{claim, skip}
+	}
+	// A refusal or a read changes nothing, unlike the release that may follow it.
+	last := ledger.Last(ledger.Filter(a.deciding(a.Op(call)), func(e *ledger.Entry) bool {
+		return len(e.Versions) == 0 && !e.Uncached() && e.Sent <= returned.Time
+	}))
+	if last == nil {
+		return []Clause{skip}
+	}
+	skip.Source = a.Source(last)
+	return []Clause{a.replied(last, returned.Time), skip}
+}

@@ -58,6 +58,7 @@ var consequences = []consequence{
 	{from: "overlap/outlived/renewal-ended", names: "overlap/outlived/not-renewed"},
 
 	// A lock that stays blocks whoever comes next.
+	{from: "stuck/left/* stuck/idle/marker", names: "period/skipped/*"},
 	{from: "stuck/leaked/no-ttl", names: blockedByKey, when: withoutTTL},
 	{from: "stuck/leaked/*", names: "errors/needless/acquire leader/none/late"},
 	{from: "stuck/leaked/abandoned stuck/leaked/lost-reply stuck/leaked/renewed", names: "leader/none/kept"},

@@ -42,6 +42,16 @@ var dataRepairs = []Repair{
 		"A lock keeps calls apart, but a machine that starts a moment later finds it free again.",
 	},
 	{
+		"period/skipped/claimed",
+		only("Decide and claim in one atomic request, and do the work whenever that request has written the [key]."),
+		"The claim of the previous period can end between two requests. The new claim then keeps every other call out.",
+	},
+	{
+		"period/skipped/refused",
+		only("Put the period's number into the name or the value of the [key], and skip only if it is the current one."),
+		"A scheduler calls just as the period begins, when what the previous period has left can still be there.",
+	},
+	{
 		"unknown-lock-keys",
 		[]step{
 			on(inGo, "Declare the lock's keys in the constructor, with m.LockKeys."),

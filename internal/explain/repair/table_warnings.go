@@ -16,6 +16,17 @@ var warningRepairs = []Repair{
 			"its steps.",
 	},
 	{
+		"undeclared-error",
+		only("If the error means that the lock is taken, report it as a refusal: with an error that Taken accepts in Go, " +
+			"and with false in other languages. Otherwise handle it in the acquire."),
+		"A caller cannot tell this error from a failure of the server, and gives up where it should try again.",
+	},
+	{
+		"leaked-threads leaked-tasks leaked-timers",
+		only("Stop each thread, task and timer that an acquire starts: at the release, and also when the acquire fails."),
+		"Each one keeps its memory for as long as the process lives, and may go on running.",
+	},
+	{
 		"stale-session",
 		[]step{
 			on(onZooKeeper, "Confirm the hold with a write, which needs a quorum, and stop if none has succeeded for "+

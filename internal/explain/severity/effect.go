@@ -25,7 +25,7 @@ var kindsOf = map[Effect][]string{
 	Blocked: {
 		checker.KindStuck, checker.KindBlocked, checker.KindKeyOrder, checker.KindOrphan, checker.KindRemains,
 		checker.KindPending, checker.KindErrors, checker.KindSessionRemains, checker.KindPhantomEffect,
-		checker.KindLeftBehind, checker.KindNoWork, checker.KindNoDuty, lockcode.Deadlock,
+		checker.KindLeftBehind, checker.KindNoWork, checker.KindNoDuty, checker.KindSkippedPeriod, lockcode.Deadlock,
 	},
 	Crash: {lockcode.Panic, lockcode.Exit, lockcode.Assertion, lockcode.Spin},
 	WrongResult: {
@@ -81,6 +81,9 @@ func Of(h *history.History, v checker.Violation, facts []cause.Clause, all []cau
 func delayOf(h *history.History, v checker.Violation, facts []cause.Clause) (delay time.Duration, ends bool) {
 	if i := slices.IndexFunc(facts, func(c cause.Clause) bool { return c.Fact == cause.Stayed }); i >= 0 {
 		return stayOf(facts[i], v)
+	}
+	if v.Kind == checker.KindSkippedPeriod {
+		return h.Header.Job.Every, true
 	}
 	if v.Kind == checker.KindKeyOrder || v.Kind == lockcode.Deadlock {
 		return 0, false

@@ -40,7 +40,7 @@ var (
 	}
 	shownOnRequest = []scenarios.Warning{
 		scenarios.Leftover, scenarios.SkippedRelease, scenarios.MissedTimeout, scenarios.SequenceOverflow,
-		scenarios.RemovedNode, scenarios.CancelledUnlock,
+		scenarios.RemovedNode, scenarios.CancelledUnlock, scenarios.UndeclaredError,
 	}
 
 	// common are about the lock's interface, or about a safeguard that few libraries have.

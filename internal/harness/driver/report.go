@@ -32,6 +32,9 @@ func (tr *trial) report(r *gate.Result) string {
 		tell(summary.Doubts(&a)...)
 		tr.t.Log(strings.Join(summary.Calls(&a, r.Rows, testing.Verbose()), "\n"))
 	}
+	if lines := summary.LockErrors(r.Rows); len(lines) > 0 {
+		tr.t.Log(strings.Join(lines, "\n"))
+	}
 	if r.Recorded != "" {
 		tell(r.Recorded)
 	} else if r.Conclusion == campaign.AsExpected && !testing.Short() {

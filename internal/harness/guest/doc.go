@@ -21,6 +21,7 @@
 //	tick 0                        its earliest timer is due
 //	locate 0                      from now on, send from whenever its code starts a timer
 //	timers LIMIT                  ask for its latest timer that is due by LIMIT
+//	census 0                      ask what it keeps running
 //	new CALL <LOCK> LEASE PERMITS SERVER,... <KEY>...
 //	                              make a handle, which is then known by the number of this call
 //	newjob CALL ...               like new, for a job; its methods are run, run:INDEX of a declared call, and invariant,
@@ -51,6 +52,7 @@
 //	described 0                   the list is complete
 //	unmatched 0 <NAME> <STACK>    answers sources: no import has used this replacement of a module
 //	latest TIME                   answers timers
+//	alive COUNT KIND              answers census, for each KIND that the language has: threads, tasks or timers
 //	from 0 <ADVICE> <STACK>       who makes the next dial, and how to do without it if that is refused
 //	dial CONN <HOST> PORT         localhost is the first server, if the port is one of that
 //	write CONN CALL <BYTES> <STACK>

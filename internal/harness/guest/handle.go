@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -232,7 +233,7 @@ func (h view) release(method string) func(context.Context) error {
 func (h view) extend(ctx context.Context) error {
 	_, err := h.call(ctx, "extend", h.own().hold)
 	if errors.Is(err, errBusy) {
-		return errors.New("extend returned false")
+		return declared.ErrNotExtended
 	}
 	return err
 }

@@ -111,6 +111,7 @@ func (m *machine) boot() bool {
 	m.process.Go("guest timer", m.tick)
 	m.process.SetTimeout(m.longestTimeout)
 	m.process.SetNextTimer(m.nextTimer)
+	m.process.SetBackground(m.background)
 	if m.guest.launch.Language == "node" { // its event loop has the timers before the sockets
 		m.process.SetTimersFirst()
 	}

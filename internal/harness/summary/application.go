@@ -89,6 +89,7 @@ func Doubts(a *ci.Application) (lines []string) {
 var stages = map[tally.Stage]string{
 	tally.InConstructor: "the constructor", tally.InCall: "a call", tally.AfterWork: "a call that had worked",
 	tally.InBackground: "a background task", tally.OnStop: "a call that was told to stop",
+	tally.InAcquire: "an acquire", tally.InRelease: "a release", tally.InExtend: "an extension",
 }
 
 // handlerOptions shows the user that they were recognized.

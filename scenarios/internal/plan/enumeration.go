@@ -41,7 +41,7 @@ func NewEnumeration(s *scenarios.Scenario, g impl.Guarantees) (*Enumeration, err
 		return nil, fmt.Errorf("survey: version %d is unknown here; remove the key, and it is made again", e.Version)
 	}
 	for _, step := range e.Steps {
-		if !slices.ContainsFunc(e.roles(), func(r role) bool { return r.name == step.Role }) {
+		if step.Role != newPeriod && !slices.ContainsFunc(e.roles(), func(r role) bool { return r.name == step.Role }) {
 			return nil, fmt.Errorf("survey: there is no role %q here; remove the key, and it is made again", step.Role)
 		}
 	}
@@ -151,9 +151,9 @@ func (e *Enumeration) Cases() (all []StepCase) {
 	all = append(all, e.cross(disturbances, roles)...)
 	all = slices.Concat(all, e.usedCases(all), e.cross(preemptions, roles))
 	if e.Version > 1 && len(all) > defaultCases {
-		return repeatsLast(all)
+		all = repeatsLast(all)
 	}
-	return all
+	return append(all, e.PeriodCases()...)
 }
 
 // cross has each step meet each row of a table that applies to it.
@@ -162,7 +162,7 @@ func (e *Enumeration) cross(table []disturbance, roles map[string]role) (all []S
 		for i := range table {
 			for k := range e.Steps {
 				c := StepCase{Step: &e.Steps[k], role: roles[e.Steps[k].Role], disturbance: &table[i]}
-				if (c.Step.Under != "") != secondRound || !c.disturbance.meets(e, c) {
+				if (c.Step.Under != "") != secondRound || BeginsPeriod(c.Step.Role) || !c.disturbance.meets(e, c) {
 					continue
 				}
 				for _, c.rivalCall = range e.calls() {
@@ -233,6 +233,9 @@ func (d *draft) enumerate() error {
 
 func (e *Enumeration) wholeScript(c StepCase) *script {
 	s := e.script(c)
+	if BeginsPeriod(c.Role()) { // further calls would make up for one that was skipped
+		return s
+	}
 	if s.startRival(s.step); c.use != nil && c.use.sequel != nil {
 		c.use.sequel(s, c)
 	}

@@ -29,6 +29,8 @@ func (e *Enumeration) Gaps() (gaps []gap.Gap) {
 	add(e.Omitted > 0, gap.TooManySteps, quantity.Plural(e.Omitted, "step")+" beyond the limit got no cases")
 	add(e.IsPeriodic() && !e.Period, gap.CasesLeftOut,
 		"no case waits for the next period, since the application sends too many messages until then")
+	add(e.IsPeriodic() && e.Period && e.Exits && e.Periods == "" && !e.options.MaySkip, gap.CasesLeftOut,
+		"no case calls the job just as a period begins, since the application sends too many messages until then")
 	add(e.NoKey, gap.NoLockKey, "no lock key is known, so work without the lock, a release of another's lock and a "+
 		"lock that is left behind were not checked: declare the lock keys in the constructor")
 	add(e.NoLeaks, gap.LeakUnnoticed, "a lock that is left behind may go unnoticed, since a call can have nothing to do")

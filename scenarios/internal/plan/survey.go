@@ -27,6 +27,8 @@ type Survey struct {
 	Period bool `json:"period,omitzero"`
 	// Exits says that it can only if idle processes exit, as when each of them keeps a session alive.
 	Exits bool `json:"exits,omitzero"`
+	// Periods is empty if no case calls a job as a period begins.
+	Periods Periods `json:"periods,omitzero"`
 	// NoCancel says that a cancellation does not reach the job.
 	NoCancel bool `json:"no_cancel,omitzero"`
 	// NoLeaks says that a lock which is left behind cannot be told from a call that has nothing to do.

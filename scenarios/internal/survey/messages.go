@@ -56,7 +56,12 @@ type BaseRunFacts struct {
 }
 
 // PeriodFacts are explained in [plan.Survey].
-type PeriodFacts struct{ Period, Exits bool }
+type PeriodFacts struct {
+	Period, Exits bool
+	Periods       plan.Periods
+	// Steps are the requests by which a call decides to work as a period begins.
+	Steps []plan.Step
+}
 
 // Step is one as a base run has seen it.
 type Step struct {

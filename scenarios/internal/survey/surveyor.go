@@ -149,7 +149,10 @@ func (s *Surveyor) join(base plan.StepCase, a answer) error {
 		v.Version, v.Edition, v.Recovery, v.LongestLease = plan.SurveyVersion, plan.Edition, f.Recovery, f.LongestLease
 		v.NoKey, v.NoLeaks, s.worksOnce = f.NoKey, f.NoLeaks, f.WorksOnce
 	case s.stage == Period:
-		v.Period, v.Exits = a.Period.Period, a.Period.Exits
+		v.Period, v.Exits, v.Periods = a.Period.Period, a.Period.Exits, a.Period.Periods
+		for _, step := range a.Period.Steps {
+			v.Add(step)
+		}
 	default:
 		s.joinBaseRun(base, a.BaseRun)
 	}

@@ -63,6 +63,9 @@ var leaks = []struct {
 	{scenarios.LeakedWatches, "watches"},
 	{scenarios.LeakedConnections, "connections"},
 	{scenarios.LeakedGoroutines, "goroutines"},
+	{scenarios.LeakedThreads, "threads"},
+	{scenarios.LeakedTasks, "asyncio tasks"},
+	{scenarios.LeakedTimers, "timers"},
 }
 
 // Exceeds lists what a census has more of than another.

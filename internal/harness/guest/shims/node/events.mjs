@@ -50,6 +50,8 @@ function nextEvent() {
       return accessed(id, fields[0]);
     case 'timers':
       return host.send(`latest ${Math.max(0, ...[...machine.timers].map((t) => t.at).filter((at) => at <= id))}`);
+    case 'census':
+      return host.send(`alive ${machine.timers.size} timers`);
     case 'locate':
       return (machine.locates = true);
     case 'observe':

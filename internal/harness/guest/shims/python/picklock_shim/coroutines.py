@@ -9,7 +9,7 @@ from collections.abc import Callable
 from concurrent.futures import Future
 from typing import Any
 
-from . import patch, scheduler, stacks, threads
+from . import census, patch, scheduler, stacks, threads
 from .call import Call
 
 _create_task = asyncio.BaseEventLoop.create_task
@@ -27,6 +27,7 @@ def _create_named_task(loop: asyncio.BaseEventLoop, coroutine: Any, **options: A
     finally:
         stacks.origin.reset(token)
     task.add_done_callback(_after_task)
+    census.tasks.of(machine)[id(task)] = task
     return task
 
 

@@ -7,6 +7,7 @@ from _thread import start_new_thread
 
 from . import (
     calls,
+    census,
     declarations,
     disk,
     frameworks,
@@ -105,6 +106,8 @@ def _next_event() -> None:
             imports.send_unmatched()
         case "timers":
             host.send(f"latest {max((t.wake_at for t in machine.tasks if t.wake_at <= number), default=0)}")
+        case "census":
+            census.send()
         case "describe":
             threads.spawn(_describe)
         case "end":

@@ -53,7 +53,11 @@ public final class Handoffs {
 
     @Hook(value = "java/lang/Runnable", receiver = true, at = CALLS)
     public static void run(Runnable task) {
-        Origin origin = Scheduler.simulated() ? take(task) : null;
+        Origin origin = null;
+        if (Scheduler.simulated()) {
+            Scheduler.running.idleIn = null;
+            origin = take(task);
+        }
         if (origin == null) {
             task.run();
         } else {

@@ -29,7 +29,7 @@ final class Hooks {
         for (Class<?> hooks : List.of(Threads.class, Monitors.class, Clocks.class, Entropy.class, Processes.class,
                 Network.class, Interfaces.class, Services.class, Escapes.class, Netty.class, Wheel.class,
                 Handoffs.class, Reflection.class, Spinning.class, Logging.class, Futures.class, Spring.class,
-                Switches.class)) {
+                Switches.class, Census.class)) {
             for (Method method : hooks.getMethods()) {
                 if (method.isAnnotationPresent(Hook.class)) {
                     add(method, method.getAnnotation(Hook.class));

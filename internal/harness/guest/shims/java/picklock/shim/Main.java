@@ -69,6 +69,7 @@ public final class Main {
                 }
             }
             case "timers" -> Host.send("latest " + node.latestTimer(id));
+            case "census" -> Census.send(node);
             case "describe" -> Scheduler.spawn("main", () -> Declarations.describe(mainClass));
             case "end" -> node.ended = true;
             default -> { }

@@ -28,6 +28,9 @@ final class Task {
     /** The innermost static initializer of a shared class that it runs; null if there is none. */
     Statics.Initialization initializing;
 
+    /** The thread pool in which it waits for work; null if it is busy or has none. */
+    Object idleIn;
+
     boolean permit;
     int kills;
 

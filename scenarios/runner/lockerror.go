@@ -1,0 +1,79 @@
+package runner
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/base/declared"
+	"github.com/picklock-dev/picklock/internal/base/impact"
+	"github.com/picklock-dev/picklock/internal/base/tolerance"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/warning"
+)
+
+// lockError is an error in which a call of a user-supplied lock ended, other than a declared refusal.
+type lockError struct {
+	err   error
+	stage tally.Stage
+	// invoked and returned are the indexes of the call's events.
+	invoked, returned int64
+	// undeclared says that the lock has another way to refuse such a call.
+	undeclared bool
+}
+
+// noteLockError follows the record of a call's return. It keeps the error, if there is one.
+func (c *client) noteLockError(stage tally.Stage, err error) {
+	r := c.run
+	if err == nil || !r.entry.Library || errors.Is(err, declared.ErrNotExtended) || errors.Is(err, impl.ErrNotOwner) ||
+		errors.Is(err, impl.ErrLost) {
+		return
+	}
+	// A re-entry may fail because the outer hold is over, which is no refusal.
+	undeclared := stage == tally.InAcquire && c.depth == 0 && c.traits().Taken
+	c.do(func() {
+		if !r.recorder.closed && !r.recording.recovery.begun && !r.disturbed() {
+			returned := int64(len(r.recorder.history.Events))
+			r.recording.lockErrors = append(r.recording.lockErrors, lockError{err, stage, c.invoked, returned, undeclared})
+		}
+	})
+}
+
+// mayBeRefusal asks a lock about an error of its TryLock. A run that numbers the lock's lines does not ask, since the
+// lines of Taken would change its stalls.
+func (c *client) mayBeRefusal(lock impl.Lock, err error) bool {
+	return c.run.steps != nil || has(c.run.setup.Plan, faults.Stall) || declared.IsRefusal(lock, err)
+}
+
+// reportLockErrors lists the errors that neither a fault, a cancellation nor the caller's timeout explains.
+func (rec *recording) reportLockErrors() {
+	events, firstFault := rec.history.Events, int64(impact.First(rec.history))
+	warned := slices.ContainsFunc(rec.warnings, func(w warning.Finding) bool { return w.Name == scenarios.ContendedError })
+	for _, e := range rec.lockErrors {
+		invoke, result := &events[e.invoked-1], &events[e.returned-1]
+		if e.returned > firstFault || tolerance.TimedOut(invoke.Wait, result.Time-invoke.Time) {
+			continue
+		}
+		rec.outcome.Errors = tally.JoinErrors(rec.outcome.Errors, []tally.Error{errorOf(e.stage, e.err)})
+		if e.undeclared && !warned {
+			warned = true
+			incident := undeclaredError(invoke, result)
+			rec.raise(scenarios.UndeclaredError, incident, incident.Text)
+		}
+	}
+}
+
+func undeclaredError(invoke, result *history.Event) checker.Violation {
+	return checker.Violation{
+		Kind: checker.KindNeedlessError, Key: invoke.Key, From: invoke.Time, To: result.Time,
+		Events: []int64{invoke.Index, result.Index}, Processes: []int{invoke.Process}, Nodes: []string{invoke.Node},
+		Text: fmt.Sprintf("an acquire of %s failed after %v with %.200q, which is no declared refusal; its caller had not "+
+			"given up", invoke.Node, (result.Time - invoke.Time).Round(time.Millisecond), result.Error),
+	}
+}
