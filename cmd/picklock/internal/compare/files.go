@@ -29,8 +29,8 @@ const (
 // fills are tints of the colours of Okabe and Ito. Each label also has its word, so print in grey loses nothing.
 var fills = map[result]color.Color{
 	resultOK:      color.NRGBA{R: 226, G: 242, B: 237, A: 255},
-	resultFenced:  color.NRGBA{R: 185, G: 224, B: 211, A: 255},
-	resultGivesUp: color.NRGBA{R: 185, G: 224, B: 211, A: 255},
+	resultFenced:  color.NRGBA{R: 238, G: 242, B: 205, A: 255},
+	resultGivesUp: color.NRGBA{R: 238, G: 242, B: 205, A: 255},
 	resultOverlap: color.NRGBA{R: 238, G: 156, B: 110, A: 255},
 	resultStale:   color.NRGBA{R: 247, G: 214, B: 120, A: 255},
 	resultStuck:   color.NRGBA{R: 150, G: 205, B: 240, A: 255},
