@@ -39,14 +39,16 @@ func TestClientKeepsItsSentinelThroughAnOutage(t *testing.T) {
 	network := realserver.NewNetwork(t)
 	servers, machine := network.Sentinel(time.Minute), network.Node()
 	var dials atomic.Int32
-	client := connect(t, redis.UniversalOptions{
-		Addrs: servers.Addrs, MasterName: realserver.PrimaryName, PoolSize: 60, ReadTimeout: time.Second, MaxRetries: -1,
+	client := redis.NewFailoverClient(&redis.FailoverOptions{
+		SentinelAddrs: servers.Addrs, MasterName: realserver.PrimaryName,
+		PoolSize: 60, ReadTimeout: time.Second, MaxRetries: -1, PipelinePoolSize: -1,
 		Dialer: func(ctx context.Context, network, address string) (net.Conn, error) {
 			dials.Add(1)
 			return machine.Dial(ctx, network, address)
 		},
 	})
-	fillPool(t, client.(*redis.Client))
+	t.Cleanup(func() { _ = client.Close() })
+	fillPool(t, client)
 	hold := mustAcquire(t, newLocker(t, client, WithLease(6*time.Second)), "leader")
 	dials.Store(0)
 	network.Partition(machine)
