@@ -24,7 +24,7 @@ type situation struct {
 }
 
 // The lengths of work, in leases. Two rivals with ordinary work keep the lock busy until a fault of 1.4 leases is over.
-const ordinary, long = "0.6", "2"
+const ordinary, twoLeases = "0.6", "2"
 
 // A second turn shows whether c1 has recovered. It can also remove what the first has left, so only some have one.
 var again = ", " + turn("0.02", "0.02")
@@ -44,11 +44,11 @@ var situations = []situation{
 	},
 	{
 		name: "worker", only: []moment.Phase{moment.Acquire, moment.Work, moment.Renewal, moment.Release},
-		workload: threeClients(turn("0.05", long), turn("0.1", ordinary), turn("0.15", ordinary)),
+		workload: threeClients(turn("0.05", twoLeases), turn("0.1", ordinary), turn("0.15", ordinary)),
 	},
 	{
 		name: "long-waiter", waitsAt: "0.3 leases", only: []moment.Phase{moment.Wait},
-		workload: threeClients(turn("0.1", ordinary), turn("0.05", long), turn("0.15", ordinary)),
+		workload: threeClients(turn("0.1", ordinary), turn("0.05", twoLeases), turn("0.15", ordinary)),
 	},
 	{
 		name: "successor", faults: []string{"crash c2 silent in its section"},
