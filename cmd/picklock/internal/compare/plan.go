@@ -26,6 +26,9 @@ func (c *command) plan(cmd *cobra.Command, words []string) (*table, error) {
 		return nil, err
 	}
 	t := &table{seeds: c.flags.Seeds, runs: &campaign.Comparison{Locks: c.flags.In.Locks, Workers: c.flags.Workers}}
+	if c.flags.In.Pkg == nil {
+		t.runs.Workers = withMemoryLimit(t.runs.Workers)
+	}
 	t.drawsPerSeed = drawsPerSeed
 	if len(c.flags.Named)+len(words) == 0 && c.lease == 0 && !cmd.Flags().Changed("seeds") {
 		t.drawsPerSeed = builtInDrawsPerSeed
