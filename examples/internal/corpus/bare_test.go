@@ -66,7 +66,7 @@ var bareRows = []row{
 			faults("delay reply to release of c1 by 200ms"),
 	},
 	{
-		design: bareAsync, bug: attemptCancelled, defect: "stuck/leaked/abandoned", blames: "bareLock.try",
+		design: bareAsync, bug: attemptCancelled, defect: "stuck/leaked/late-retry", blames: "bareLock.try",
 		suite:    "leaving-thread",
 		scenario: clients(holds("0s", "200ms"), "wait 10ms, lock for 50ms, unlock", holds("500ms", "10ms")) + longLease,
 	},
