@@ -12,7 +12,6 @@ import (
 
 	"github.com/picklock-dev/picklock/internal/base/theme"
 	"github.com/picklock-dev/picklock/internal/base/visible"
-	"github.com/picklock-dev/picklock/reports/chart"
 )
 
 //go:embed page.html
@@ -29,7 +28,6 @@ type pageData struct {
 	Summary  []string
 	Details  []pageDetails
 	Failures []string
-	Downtime template.URL
 	Plots    []pagePlot
 }
 
@@ -50,11 +48,7 @@ type pagePlot struct {
 }
 
 func (t *table) writePage(w io.Writer, plots []plot) error {
-	downtime, err := inline(t.downtime().ForPaper(paperWidth))
-	if err != nil {
-		return err
-	}
-	page := pageData{Theme: template.CSS(theme.CSS), Summary: t.summary(), Downtime: downtime}
+	page := pageData{Theme: template.CSS(theme.CSS), Summary: t.summary()}
 	for _, failure := range t.failures() {
 		page.Failures = append(page.Failures, visible.Line(failure))
 	}
@@ -80,20 +74,15 @@ func (t *table) writePage(w io.Writer, plots []plot) error {
 		shown := pagePlot{Title: p.title, Note: p.note, Place: p.place}
 		if p.figure != nil {
 			shown.Method = p.figure.Caption()
-			shown.SVG, err = inline(p.figure.ForPaper(pageFigureWidth, ""))
-			if err != nil {
+			var svg bytes.Buffer
+			if err := p.figure.ForPaper(pageFigureWidth, "").WriteSVG(&svg); err != nil {
 				return err
 			}
+			shown.SVG = template.URL("data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString(svg.Bytes()))
 		}
 		page.Plots = append(page.Plots, shown)
 	}
 	return template.Must(template.New("compare").Parse(pageSource)).Execute(w, page)
-}
-
-func inline(figure *chart.Figure) (template.URL, error) {
-	var svg bytes.Buffer
-	err := figure.WriteSVG(&svg)
-	return template.URL("data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString(svg.Bytes())), err
 }
 
 func pageLabels(c *cell, id string) (all []pageLabel) {
