@@ -1,8 +1,6 @@
 package campaign
 
 import (
-	"runtime"
-	"runtime/metrics"
 	"slices"
 	"strings"
 
@@ -72,13 +70,4 @@ func (p performer) observe(setup runner.Setup, stage int) (*runner.Outcome, *tri
 		return p.observe(setup, stage)
 	}
 	return outcome, seen
-}
-
-// retainsWorlds reports whether goroutines that earlier runs have left keep much memory alive. A world after a long
-// outage is large, so a few of them can do that long before there are mostLeft.
-func retainsWorlds() bool {
-	const leastGoroutines, mostLiveBytes = 50, 64 << 20
-	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	metrics.Read(live)
-	return runtime.NumGoroutine() > leastGoroutines && live[0].Value.Uint64() > mostLiveBytes
 }

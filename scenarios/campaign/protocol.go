@@ -156,7 +156,6 @@ func (w *Worker) Serve(lock string) (more bool, err error) {
 		lockcode.ExpectLoops(t.Loops)
 		a := w.perform(w.Locks, *t)
 		a.Spent, a.Confirmed = a.Halt || runtime.NumGoroutine() > mostLeft, w.Afresh != nil
-		a.Spent = a.Spent || t.Observed != nil && retainsWorlds()
 		if err := w.results.Encode(a); err != nil {
 			return false, fmt.Errorf("worker: a result cannot be written: %w", err)
 		} else if a.Spent {
