@@ -32,6 +32,8 @@ func File(word string) ([]byte, error) {
 	var names []string
 	for _, f := range forms {
 		names = append(names, f.name.Value)
+	}
+	for _, f := range slices.Concat(forms, retiredForms(column)) {
 		if d := f.findDraw(name); d != nil {
 			settings := fmt.Appendf(nil, "heal: %s\n%s", d.heal, without(text, "heal"))
 			return d.concrete().file(word, &d.situation, d.target(), settings), nil
@@ -44,6 +46,19 @@ func File(word string) ([]byte, error) {
 	}
 	return nil, cli.Usage("%s has no case %q: want one that the page of compare lists; its forms are %s", column, name,
 		strings.Join(append(names, mixed), ", "))
+}
+
+// retiredForms are those that a column had in an earlier release.
+func retiredForms(column string) []form {
+	text, err := files.ReadFile("retired/" + column + ".yaml")
+	if err != nil {
+		return nil
+	}
+	forms, err := readForms(text)
+	if err != nil {
+		panic(err) // the tests read every one
+	}
+	return forms
 }
 
 func (f *form) find(s *situation, name string) (m moment.Moment, has bool) {

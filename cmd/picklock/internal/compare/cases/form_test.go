@@ -127,3 +127,14 @@ func TestWrongDrawnNames(t *testing.T) {
 		}
 	}
 }
+
+func TestCasesOfRetiredFormsKeepTheirNames(t *testing.T) {
+	for name, delay := range map[string]string{
+		"reply-in-time/first/acquire-1": "0.7", "reply-before-timeout/acquire-1": "0.25", "overtaken/acquire-2": "0.75",
+	} {
+		text, err := File("slow-request/" + name)
+		if err != nil || !strings.Contains(string(text), " by "+delay+" leases") {
+			t.Errorf("%s: %v\n%s", name, err, text)
+		}
+	}
+}
