@@ -66,7 +66,7 @@ func (t *table) savePage(folder string, plots []plot) error {
 func (t *table) records() [][]string {
 	rows := [][]string{{
 		"lock", "fault", "runs", "overlap", "stale_write", "stuck", "failed", "seeds", "refused", "longest_overlap_seconds",
-		"fenced", "cut_short", "left_out", "longest_idle_seconds", "lease_seconds", "drawn",
+		"fenced", "cut_short", "left_out", "longest_idle_seconds", "lease_seconds", "drawn", "gave_up",
 	}}
 	for _, c := range t.applicable() {
 		record := []string{c.lock.String(), c.fault}
@@ -77,7 +77,8 @@ func (t *table) records() [][]string {
 			record = append(record, strconv.Itoa(n))
 		}
 		rows = append(rows, append(record, seconds(c.longestOverlap), strconv.Itoa(c.fenced), strconv.Itoa(c.cutShort),
-			strconv.Itoa(c.leftOut), seconds(c.longestIdle), seconds(c.lease), strconv.Itoa(c.drawnRuns())))
+			strconv.Itoa(c.leftOut), seconds(c.longestIdle), seconds(c.lease), strconv.Itoa(c.drawnRuns()),
+			strconv.Itoa(c.gaveUp)))
 	}
 	return rows
 }

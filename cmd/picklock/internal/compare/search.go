@@ -3,6 +3,7 @@ package compare
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
 	"github.com/picklock-dev/picklock/internal/anomaly"
@@ -48,10 +49,14 @@ func (s *schedule) surveyForSearch(b batch) {
 	})
 }
 
-// worthSearching is false once a cell has the worst result. With a lesser one it gets no more than the default seeds.
+// worthSearching is false once a cell has a long overlap. A brief one is searched as far as a good cell, since its
+// length is published. Any other bad result gets no more than the default seeds.
 func (c *cell) worthSearching() bool {
-	if c.search.Search == nil || c.bad[resultOverlap] > 0 || c.runs == 0 && c.bad[resultFailed] > 0 {
+	switch {
+	case c.search.Search == nil || c.runs == 0 && c.bad[resultFailed] > 0:
 		return false
+	case c.bad[resultOverlap] > 0:
+		return c.longestOverlap < min(time.Second, c.lease/5)
 	}
 	return c.bad == nil || c.search.seeds < defaultSeeds
 }
