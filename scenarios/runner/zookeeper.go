@@ -62,6 +62,8 @@ func (z *zooKeeper) build() {
 			z.ensemble.RenewByPingOnly()
 		}
 		z.allowHandshake()
+	} else if r.scenario.AsDeployed {
+		z.machine.ExpireFirst()
 	}
 }
 
