@@ -69,5 +69,13 @@ func (p performer) observe(setup runner.Setup, stage int) (*runner.Outcome, *tri
 		setup.Oversleep.UntilHeal = true
 		return p.observe(setup, stage)
 	}
+	// A lock that counts its lease from its first attempt can give up only because it overslept.
+	if seen.CutShort && seen.Faults == 0 && outcome.Oversleep.After > 0 && setup.Oversleep != setup.Oversleep.Sparing() {
+		setup.Oversleep = setup.Oversleep.Sparing()
+		_, punctual := p.observe(setup, stage)
+		if punctual != nil && punctual.Counts && !punctual.CutShort {
+			seen.Cost = punctual.Cost
+		}
+	}
 	return outcome, seen
 }
