@@ -59,7 +59,7 @@ type oversleeping struct {
 type waiter struct {
 	threads  int    // that wait
 	attempts int    // since the wait began
-	waived   bool   // see WaiveAttempts
+	waived   int64  // the step of WaiveAttempts; 0 = the wait counts
 	repeats  int    // since the change with the number below
 	changes  uint64 // see oversleeping
 	unpaused int    // attempts in a row that followed a reply at once
@@ -129,8 +129,9 @@ func (n *Node) SetWaiting(threads int) {
 	}
 }
 
-// WaiveAttempts exempts the present wait from Oversleep.After, since nobody expects its result.
-func (n *Node) WaiveAttempts() { n.waiter.waived = true }
+// WaiveAttempts exempts the present wait from Oversleep.After, since nobody expects its result. It oversleeps by at
+// least step, until something has changed.
+func (n *Node) WaiveAttempts(step time.Duration) { n.waiter.waived = int64(step) }
 
 // Attempted tells that the machine sends a request for what it waits for. Each dial counts as one.
 func (n *Node) Attempted() {
@@ -228,9 +229,9 @@ func (n *Node) periodsToSkip(t *timer) int64 {
 	if t.span > step {
 		return 0
 	}
-	periods := periodsTo(end-now, t.span)
+	periods := periodsTo(max(end-now, n.waiter.waived), t.span)
 	next := min(w.over.expiry, now+(periods+1)*t.span) // any other change rouses the waiter
-	if !once {
+	if !once && n.waiter.waived == 0 {
 		next = w.nextChange(n, next)
 	}
 	if next-now <= t.span {
@@ -307,7 +308,7 @@ func (n *Node) repeats(inWait, sinceChange int, purpose any) bool {
 
 // leavesAlone reports whether a waiter has yet to make so many attempts on time.
 func (o *oversleeping) leavesAlone(n *Node, attempts int) bool {
-	if n.waiter.waived {
+	if n.waiter.waived > 0 {
 		return false
 	}
 	if o.OneWaiter && (o.punctual == nil || o.punctual.waiter.threads == 0) {

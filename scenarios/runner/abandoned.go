@@ -43,7 +43,7 @@ func (r *run) followAbandoned(m *sim.Message) {
 		abandoned.waiters, r.spun = len(abandoned.calls), true
 		node.SetWaiting(waiting + abandoned.waiters)
 		if waiting == 0 {
-			node.WaiveAttempts()
+			node.WaiveAttempts(r.scenario.Lease / stepsPerLease)
 		}
 	default:
 		node.Attempted()
