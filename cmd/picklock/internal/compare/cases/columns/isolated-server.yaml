@@ -14,7 +14,7 @@ faults: |
   cut c3-replica1 for 15 leases at start
   cut c4-replica1 for 15 leases at start
   cut replica1-replica2 for 4 leases silent in section of c1
-  cut replica1-zookeeper for 4 leases silent at 0.5..1 leases
+  cut replica1-zookeeper for 4 leases silent in section of c1
 heal: 5 leases
 until: 16 leases
 grace: 12 leases
