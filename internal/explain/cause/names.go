@@ -126,7 +126,7 @@ var overlapRows = []*Kind{
 
 // waitRows: the lock is free, and no waiter takes it.
 var waitRows = []*Kind{
-	row("stuck/asleep/no-reply", "a call waits without a timeout for a reply that was lost",
+	row("stuck/asleep/no-reply", "a call keeps waiting for a reply that was lost",
 		has(Silent), has(Replied, lost), has(Fault, losing)),
 	row("stuck/asleep/session", "a waiter goes on waiting after its session has expired",
 		has(Silent, afterRequest), has(SessionExpired)),
