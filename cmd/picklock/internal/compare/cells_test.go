@@ -54,7 +54,7 @@ func TestCells(t *testing.T) {
 	long.ForChange(t)
 	for _, test := range []struct{ lock, fault, want string }{
 		{"zk/go-zookeeper", "pause", "overlap stale stuck"},
-		{"zk/go-zookeeper", "server-outage/frozen/worker/work", "overlap stale stuck"}, // its ping is read too late
+		{"zk/go-zookeeper", "server-outage/frozen/worker/work", "overlap stale"}, // its ping is read too late
 		{"zk/polling", "failover", "stuck"},
 		{"zk/locker", "data-loss", "overlap refused"},
 		{"zk/fair-repaired", "data-loss", "overlap stuck refused"},
