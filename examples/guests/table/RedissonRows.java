@@ -24,6 +24,17 @@ public class RedissonRows {
         return Redisson.create(config);
     }
 
+    static RedissonClient connectThroughSentinel(Machine m) {
+        Config config = new Config().setLockWatchdogTimeout(m.leaseMillis());
+        config.useSentinelServers().setMasterName(m.host()).addSentinelAddress("redis://" + m.host() + ":26379")
+                .setCheckSentinelsList(false); // the simulation has only one
+        if (System.getenv("SMALL_POOL") != null) {
+            config.setNettyThreads(2).setThreads(2).useSentinelServers().setMasterConnectionMinimumIdleSize(2)
+                    .setSlaveConnectionMinimumIdleSize(1).setDnsMonitoringInterval(-1);
+        }
+        return Redisson.create(config);
+    }
+
     @Options(lease = LEASE, renews = true)
     public static class Plain implements Lock {
         private final RLock mutex;
@@ -53,8 +64,12 @@ public class RedissonRows {
         private final RFencedLock mutex;
 
         public Fenced(Machine m) {
+            this(m, connect(m));
+        }
+
+        Fenced(Machine m, RedissonClient client) {
             machine = m;
-            mutex = connect(m).getFencedLock(m.key());
+            mutex = client.getFencedLock(m.key());
         }
 
         @Override
@@ -69,6 +84,13 @@ public class RedissonRows {
         @Override
         public void unlock() {
             mutex.unlock();
+        }
+    }
+
+    @Options(lease = LEASE, renews = true)
+    public static class Sentinel extends Fenced {
+        public Sentinel(Machine m) {
+            super(m, connectThroughSentinel(m));
         }
     }
 }

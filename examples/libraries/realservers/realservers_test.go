@@ -9,10 +9,10 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/picklock-dev/picklock/examples/libraries/internal/catalog"
+	"github.com/picklock-dev/picklock/examples/libraries/internal/cells"
 	"github.com/picklock-dev/picklock/examples/libraries/internal/manual"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 )
@@ -30,38 +30,38 @@ func TestCells(t *testing.T) {
 	long.ForRelease(t)
 	checkout, err := catalog.FindCheckout()
 	check(t, err)
-	labels, err := checkout.Labels()
+	table, err := cells.Read(checkout.Cells())
 	check(t, err)
-	simulated, err := manual.Read(checkout.Page(), manual.Simulated)
-	check(t, err)
-	published, err := manual.Read(checkout.Page(), manual.Real)
-	check(t, err)
-	seen := &observations{results: map[[2]string][]string{}}
 	if *rewrite {
-		t.Cleanup(func() { seen.publish(t, checkout.Page(), labels) })
+		t.Cleanup(func() { check(t, manual.Publish(checkout, table)) })
 	}
 	programs := &programs{checkout: checkout, dir: t.TempDir(), built: map[string][]string{}}
-	for i, row := range catalog.Rows {
-		for _, column := range columnsOf(row) {
-			t.Run(row.Name()+"/"+column, func(t *testing.T) {
+	for _, row := range catalog.Rows {
+		for _, published := range table.Row(row.Name()) {
+			if !slices.Contains(columnsOf(row), published.Column) {
+				if published.Real != nil {
+					t.Errorf("%s, %s is published as confirmed, but has no trial", row.Name(), published.Column)
+				}
+				continue
+			}
+			t.Run(row.Name()+"/"+published.Column, func(t *testing.T) {
 				if row.Hangs && !*hanging {
 					t.Skip("it often gets stuck before the fault; -hanging tries it")
 				}
-				c := cell{
-					row: row, column: column, program: programs.contender(t, row.Library),
-					simulated: simulated.Get(labels[i], column), published: published.Get(labels[i], column),
-				}
+				c := cell{Cell: published, row: row, program: programs.contender(t, row.Library)}
 				t.Parallel()
-				results, complete := c.confirm(t)
+				seen, complete := c.confirm(t)
 				if complete {
-					seen.add(labels[i], column, results)
+					published.Real = seen
 				}
 			})
 		}
 	}
 }
 
-func (f fault) appliesTo(row catalog.Row) bool { return f.only == nil || f.only(row) }
+func (f fault) appliesTo(row catalog.Row) bool {
+	return !row.Sentinel && (f.only == nil || f.only(row))
+}
 
 func columnsOf(row catalog.Row) (columns []string) {
 	for _, f := range faults {
@@ -72,81 +72,60 @@ func columnsOf(row catalog.Row) (columns []string) {
 	return columns
 }
 
-// cell is one library under one kind of fault, with what the manual says of the simulation and of real servers.
+// cell is a published cell, with the program that tries it.
 type cell struct {
-	row                  catalog.Row
-	column               string
-	program              []string
-	simulated, published string
+	*cells.Cell
+
+	row     catalog.Row
+	program []string
 }
 
 // confirm repeats the cell's trials until they have shown all its published results. The results are incomplete if
 // a trial did not finish, or if -run left it out.
-func (c cell) confirm(t *testing.T) (results []string, complete bool) {
-	var missing []string
+func (c cell) confirm(t *testing.T) (seen *cells.Trial, complete bool) {
+	seen = &cells.Trial{}
+	var missing []cells.Result
 	for range tries {
-		shown, finished := c.runTrials(t)
-		results = append(results, shown...)
-		missing = manual.Lacks(manual.Cell(results), c.published)
+		finished := c.runTrials(t, seen)
+		if c.Real != nil {
+			missing = cells.Without(c.Real.Results, seen.Results)
+		}
 		if !finished || len(missing) == 0 {
-			return results, finished
+			return seen, finished
 		}
 	}
 	if !*rewrite {
 		t.Errorf("the manual says that real servers show %v, which did not recur in %d tries", missing, tries)
 	}
-	return results, true
+	return seen, true
 }
 
-func (c cell) runTrials(t *testing.T) (all []string, finished bool) {
+func (c cell) runTrials(t *testing.T, seen *cells.Trial) (finished bool) {
 	unfinished := 0
 	for _, f := range faults {
-		if f.column != c.column || !f.appliesTo(c.row) {
+		if f.column != c.Column || !f.appliesTo(c.row) {
 			continue
 		}
 		unfinished++
 		t.Run(f.name, func(t *testing.T) {
-			results := newTrial(t, c.row, c.program).run(f)
+			shown := newTrial(t, c.row, c.program).run(f)
 			unfinished--
-			all = append(all, results...)
-			shown := manual.Cell(results)
-			t.Logf("real: %s; table: %s", shown, c.simulated)
-			if len(manual.Lacks(c.simulated, shown)) > 0 {
+			seen.Results = cells.Ordered(append(seen.Results, shown.Results...))
+			seen.LongestOverlap = max(seen.LongestOverlap, shown.LongestOverlap)
+			t.Logf("real: %v; table: %v", shown.Results, c.Results())
+			if len(cells.Without(shown.Results, c.Results())) > 0 {
 				t.Error("the real servers show a result that the table lacks")
 			}
+			if c.Brief() && shown.LongestOverlap >= 1 && !*rewrite {
+				t.Errorf("an overlap of %g s is not brief", shown.LongestOverlap)
+			}
 			// This control keeps a test that can see nothing from passing, even with -rewrite.
-			if c.row.Expires && c.column == "long-work" && !slices.Contains(results, manual.Overlap) {
+			if c.row.Expires && c.Column == "long-work" && !slices.Contains(shown.Results, cells.Overlap) {
 				t.Error("work beyond the lease had no overlap")
 			}
 		})
 	}
-	return all, unfinished == 0
-}
-
-// observations has the bad results of all finished trials, by row and column.
-type observations struct {
-	mutex   sync.Mutex
-	results map[[2]string][]string
-}
-
-func (o *observations) add(row, column string, results []string) {
-	o.mutex.Lock()
-	defer o.mutex.Unlock()
-	o.results[[2]string{row, column}] = results
-}
-
-func (o *observations) publish(t *testing.T, page string, labels []string) {
-	table, err := manual.Read(page, manual.Real)
-	check(t, err)
-	for _, f := range faults {
-		for _, row := range labels {
-			if results, tried := o.results[[2]string{row, f.column}]; tried {
-				table.Set(row, f.column, manual.Cell(results))
-			}
-		}
-	}
-	table.Arrange(labels)
-	check(t, table.Write(page, manual.Real))
+	return unfinished == 0
 }
 
 // programs installs and builds only what the selected trials need.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/examples/libraries/internal/catalog"
-	"github.com/picklock-dev/picklock/examples/libraries/internal/manual"
+	"github.com/picklock-dev/picklock/examples/libraries/internal/cells"
 	"github.com/picklock-dev/picklock/internal/anomaly"
 	"github.com/picklock-dev/picklock/internal/dev/realhistory"
 	"github.com/picklock-dev/picklock/internal/dev/realserver"
@@ -26,8 +26,9 @@ const (
 	leastGrace  = 150 * time.Second
 )
 
-var resultOf = map[anomaly.Kind]string{
-	anomaly.Overlap: manual.Overlap, anomaly.StaleWrite: manual.Stale, anomaly.Refused: manual.Refused, anomaly.Stuck: manual.Stuck,
+var resultOf = map[anomaly.Kind]cells.Result{
+	anomaly.Overlap: cells.Overlap, anomaly.StaleWrite: cells.Stale, anomaly.Refused: cells.Refused,
+	anomaly.Stuck: cells.Stuck,
 }
 
 // starting lets one trial start its processes at a time, so that the others do not suffer a pause.
@@ -139,7 +140,7 @@ func (t *trial) injected() {
 }
 
 // run returns the bad results of the trial.
-func (t *trial) run(f fault) (results []string) {
+func (t *trial) run(f fault) (shown cells.Trial) {
 	f.inject(t)
 	t.recorder.Note(history.Healed)
 	t.healed.Store(true)
@@ -152,12 +153,13 @@ func (t *trial) run(f fault) (results []string) {
 		if resultOf[a.Kind] == "" {
 			t.Fatalf("the table has no word for %q", a.Kind)
 		}
-		results = append(results, resultOf[a.Kind])
+		shown.Results = append(shown.Results, resultOf[a.Kind])
 	}
 	if slices.ContainsFunc(t.clients, func(c *client) bool { return c.exited.Load() && !c.killed.Load() }) {
-		results = append(results, manual.Failed)
+		shown.Results = append(shown.Results, cells.Failed)
 	}
-	return results
+	shown.LongestOverlap = report.LongestOverlap.Round(time.Millisecond).Seconds()
+	return shown
 }
 
 // awaitEnd waits until all clients have finished, or one is stuck.

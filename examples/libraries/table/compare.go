@@ -1,12 +1,10 @@
 package main
 
 import (
-	"encoding/csv"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
-	"log"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -14,151 +12,101 @@ import (
 	"strconv"
 
 	"github.com/picklock-dev/picklock/examples/libraries/internal/catalog"
-	"github.com/picklock-dev/picklock/examples/libraries/internal/manual"
+	"github.com/picklock-dev/picklock/examples/libraries/internal/cells"
 )
 
-// comparer runs the checkout's own "picklock compare".
+// comparer runs the checkout's own picklock on one row.
 type comparer struct {
 	checkout catalog.Checkout
+	picklock string
+	row      catalog.Row
+	version  string
 	dir      string
-	jobs     int
-	columns  []string // none means all
-	flags    []string
-	show     bool
+	source   []string // the flags that load the row's adapters
 }
 
-func (c comparer) picklock() string { return filepath.Join(c.dir, "picklock") }
-
-func (c comparer) build() error {
-	return catalog.Run(string(c.checkout), "go", "build", "-o", c.picklock(), "./cmd/picklock")
+func buildPicklock(checkout catalog.Checkout, dir string) error {
+	return catalog.Run(string(checkout), "go", "build", "-o", filepath.Join(dir, "picklock"), "./cmd/picklock")
 }
 
-// source installs a row's library, and returns the flags that load its adapters.
-func (c comparer) source(row catalog.Row) ([]string, error) {
-	if row.Language == catalog.Go {
-		return []string{"--in", "./libraries/compare"}, nil
+// newComparer installs the row's library.
+func newComparer(checkout catalog.Checkout, dir string, row catalog.Row) (*comparer, error) {
+	version, err := checkout.Version(row.Library)
+	c := &comparer{
+		checkout: checkout, picklock: filepath.Join(dir, "picklock"), row: row, version: version,
+		dir: filepath.Join(dir, row.Name()), source: []string{"--in", "./libraries/compare"},
 	}
-	in, err := c.checkout.Install(row.Library, filepath.Join(c.dir, row.ID))
-	flags := []string{"--in", in.Adapters}
+	if err != nil || row.Language == catalog.Go {
+		return c, err
+	}
+	in, err := checkout.Install(row.Library, filepath.Join(dir, row.ID))
+	c.source = []string{"--in", in.Adapters}
 	switch row.Language {
 	case catalog.Python:
-		flags = append(flags, "--runtime", in.Python)
+		c.source = append(c.source, "--runtime", in.Python)
 	case catalog.Java:
-		flags = append(flags, "--classpath", in.Classpath)
+		c.source = append(c.source, "--classpath", in.Classpath)
 	}
-	return flags, err
+	return c, err
 }
 
-func (c comparer) addRow(table *manual.Table, label string, row catalog.Row) error {
-	source, err := c.source(row)
-	if err != nil {
-		return err
+// compare runs "picklock compare" with an output directory, and returns its cells.
+func (c *comparer) compare(dir string, output io.Writer, arguments ...string) (cells.Table, error) {
+	lock := c.row.Adapter
+	if c.row.Language != catalog.Go {
+		lock = string(c.row.Language) + "/" + lock
 	}
-	dir := filepath.Join(c.dir, row.Name())
-	lock := row.Adapter
-	if row.Language != catalog.Go {
-		lock = string(row.Language) + "/" + lock
-	}
-	flags := []string{"compare", "--impl", lock, "--plots=false", "--jobs", strconv.Itoa(c.jobs), "--out", dir}
-	log.Print(label)
-	if err := c.command(flags, source, c.flags, c.columns).Run(); err != nil {
-		return fmt.Errorf("picklock compare: %w", err)
-	}
-	if err := c.showCounterexamples(dir, source); err != nil {
-		return err
-	}
-	file, err := os.Open(filepath.Join(dir, "compare.csv"))
-	if err != nil {
-		return err
-	}
-	defer file.Close()
-	if err := readRow(table, label, file); err != nil {
-		return fmt.Errorf("%s: %w", file.Name(), err)
-	}
-	return nil
-}
-
-func (c comparer) command(arguments ...[]string) *exec.Cmd {
-	command := exec.Command(c.picklock(), slices.Concat(arguments...)...)
-	command.Dir, command.Stdout, command.Stderr = c.checkout.Path("examples"), os.Stderr, os.Stderr
+	flags := []string{"compare", "--impl", lock, "--plots=false", "--jobs", strconv.Itoa(*jobs), "--out", dir}
+	command := exec.Command(c.picklock, slices.Concat(flags, c.source, arguments)...)
+	command.Dir, command.Stdout, command.Stderr = c.checkout.Path("examples"), output, os.Stderr
 	command.Env = append(command.Environ(), "COMPARE=1", "SMALL_POOL=1") // for the Go rows, and for Redisson
-	return command
-}
-
-func (c comparer) showCounterexamples(dir string, source []string) error {
-	if !c.show {
-		return nil
-	}
-	runs, err := fs.Glob(os.DirFS(dir), "runs/*/*/*")
+	err := command.Run()
 	if err != nil {
-		return err
+		return nil, fmt.Errorf("picklock compare: %w", err)
 	}
-	for _, run := range runs {
-		fmt.Printf("\n== %s\n", run)
-		command := c.command([]string{"replay", filepath.Join(dir, run)}, source)
-		command.Stdout = os.Stdout
-		err := command.Run()
-		if err != nil && command.ProcessState.ExitCode() != 1 { // 1 says that the run violates a property
-			return fmt.Errorf("picklock replay %s: %w", run, err)
-		}
-	}
-	return nil
-}
-
-// resultFields are the fields of compare.csv that count the runs with a bad result.
-var resultFields = []struct{ field, result string }{
-	{"overlap", manual.Overlap},
-	{"stale_write", manual.Stale},
-	{"refused", manual.Refused},
-	{"stuck", manual.Stuck},
-	{"failed", manual.Failed},
-}
-
-// readRow reads the compare.csv of one lock.
-func readRow(table *manual.Table, label string, file io.Reader) error {
-	records, err := csv.NewReader(file).ReadAll()
+	table, err := readOutput(os.DirFS(dir))
 	if err != nil {
-		return err
+		return nil, fmt.Errorf("%s: %w", dir, err)
 	}
-	if len(records) < 2 || !slices.Contains(records[0], "fault") {
-		return errors.New("it has no cells")
+	for _, cell := range table {
+		cell.Row, cell.Version = c.row.Name(), c.version
 	}
-	for _, record := range records[1:] {
-		fields := map[string]string{}
-		for i, name := range records[0] {
-			fields[name] = record[i]
+	return table, nil
+}
+
+// search computes the cells that the flags select. By default, a cell gets at least as many seeds as it has had.
+func (c *comparer) search(stored cells.Table) (cells.Table, error) {
+	table, err := c.searchWith(c.dir, cmp.Or(*seeds, deepSeeds), namedColumns()...)
+	if err != nil || *seeds != "" {
+		return table, err
+	}
+	for _, cell := range table {
+		old := stored.Find(cell.Row, cell.Column)
+		if old == nil || old.Search.Seeds <= cell.Search.Seeds {
+			continue
 		}
-		cell, err := readCell(fields)
+		deeper, err := c.searchWith(filepath.Join(c.dir, cell.Column), fmt.Sprint("1-", old.Search.Seeds), cell.Column)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		table.Set(label, fields["fault"], cell)
+		*cell = *deeper[0]
 	}
-	return nil
+	return table, nil
 }
 
-func readCell(fields map[string]string) (string, error) {
-	var results []string
-	for _, f := range resultFields {
-		runs, err := count(fields, f.field)
-		if err != nil {
-			return "", err
+func (c *comparer) searchWith(dir, seeds string, columns ...string) (cells.Table, error) {
+	arguments := append([]string{"--seeds", seeds}, columns...)
+	if *lease != "" {
+		arguments = append(arguments, "--lease", *lease)
+	}
+	table, err := c.compare(dir, os.Stderr, arguments...)
+	if !*show {
+		return table, err
+	}
+	for _, cell := range table {
+		for _, each := range cell.Search.Counterexamples {
+			err = errors.Join(err, printCounterexample(dir, cell.Column, each))
 		}
-		if runs > 0 {
-			results = append(results, f.result)
-		}
 	}
-	runs, err := count(fields, "runs")
-	if runs == 0 && len(results) == 0 {
-		return manual.NotTested, err
-	}
-	return manual.Cell(results), err
-}
-
-func count(fields map[string]string, name string) (uint64, error) {
-	n, err := strconv.ParseUint(fields[name], 10, 64)
-	if err != nil {
-		return 0, fmt.Errorf("the field %s of %q is %q; want a count", name, fields["fault"], fields[name])
-	}
-	return n, nil
+	return table, err
 }

@@ -1,8 +1,9 @@
-// Command table installs the libraries of docs/guides/libraries.md, runs "picklock compare" on each, and prints the table
-// as Markdown.
+// Command table installs the libraries of docs/guides/libraries.md, and searches or replays the cells of their table
+// with "picklock compare". It prints those cells as Markdown.
 package main
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -13,16 +14,19 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/examples/libraries/internal/catalog"
+	"github.com/picklock-dev/picklock/examples/libraries/internal/cells"
 	"github.com/picklock-dev/picklock/examples/libraries/internal/manual"
 )
 
+const deepSeeds = "1-50"
+
 var (
-	check   = flag.Bool("check", false, "fail if the manual's rows differ")
-	rewrite = flag.Bool("rewrite", false, "put each row into the manual as soon as it is computed")
-	columns = flag.String("columns", "", "compute only these `faults`, with commas")
-	lease   = flag.String("lease", "", "give every row this `lease`, such as 30s, in place of its default")
-	seeds   = flag.String("seeds", "", "`seeds` of the search, such as 1-50")
-	show    = flag.Bool("show", false, "print the counterexample of each bad result")
+	check   = flag.Bool("check", false, "replay the stored counterexamples, and fail if the manual's rows differ")
+	rewrite = flag.Bool("rewrite", false, "store each row and put it into the manual as soon as it is searched")
+	columns = flag.String("columns", "", "only these `faults`, with commas")
+	lease   = flag.String("lease", "", "search with this `lease`, such as 30s, in place of each row's default")
+	seeds   = flag.String("seeds", "", "search with these `seeds` (default "+deepSeeds+")")
+	show    = flag.Bool("show", false, "print the counterexamples; without -lease and -seeds, replay the stored ones")
 	out     = flag.String("out", "picklock-out/libraries", "`directory` for the page and the counterexamples of each row")
 	jobs    = flag.Int("jobs", runtime.GOMAXPROCS(0), "`number` of worker processes")
 )
@@ -33,93 +37,96 @@ func main() {
 		log.Print("usage: go -C examples run ./libraries/table [FLAG]... [LIBRARY[/ADAPTER]]...")
 		flag.PrintDefaults()
 	}
-	flag.Parse()
-	if err := run(); err != nil {
+	var words []string
+	for flag.Parse(); flag.NArg() > 0; { // flags may also follow a library
+		words = append(words, flag.Arg(0))
+		_ = flag.CommandLine.Parse(flag.Args()[1:]) // it exits after an error
+	}
+	err := run(words)
+	if err != nil {
 		log.Fatal("table: ", err)
 	}
 }
 
-func run() error {
-	if *check && *rewrite {
-		return errors.New("-check and -rewrite exclude each other")
-	}
-	if *lease != "" && (*check || *rewrite) {
+func namedColumns() []string { return strings.Fields(strings.ReplaceAll(*columns, ",", " ")) }
+func replays() bool          { return *check || *show && !*rewrite && *lease == "" && *seeds == "" }
+
+func checkFlags() error {
+	switch {
+	case *check && (*rewrite || *seeds != ""):
+		return errors.New("-check replays the stored cases; leave out -rewrite and -seeds")
+	case *lease != "" && (*check || *rewrite):
 		return errors.New("the manual has the default leases; leave out -lease")
+	case !replays() && !*rewrite: // a search takes files and single cases too
+		return nil
 	}
-	rows, err := catalog.Select(flag.Args())
+	var known []string
+	for _, c := range catalog.Columns {
+		known = append(known, c.Name)
+	}
+	for _, name := range namedColumns() {
+		if !slices.Contains(known, name) {
+			return fmt.Errorf("-columns: the table has no column %q; want one of %s", name, strings.Join(known, ", "))
+		}
+	}
+	return nil
+}
+
+func run(words []string) error {
+	rows, errRows := catalog.Select(words)
+	checkout, errCheckout := catalog.FindCheckout()
+	dir, errDir := filepath.Abs(*out)
+	if err := cmp.Or(checkFlags(), errRows, errCheckout, errDir); err != nil {
+		return err
+	}
+	stored, err := cells.Read(checkout.Cells())
+	if err == nil && *check {
+		err = manual.Check(checkout, stored)
+	}
+	if err == nil {
+		err = buildPicklock(checkout, dir)
+	}
 	if err != nil {
 		return err
 	}
-	checkout, err := catalog.FindCheckout()
-	if err != nil {
-		return err
-	}
-	labels, err := checkout.Labels()
-	if err != nil {
-		return err
-	}
-	dir, err := filepath.Abs(*out)
-	if err != nil {
-		return err
-	}
-	c := comparer{checkout: checkout, dir: dir, jobs: *jobs, columns: strings.Fields(strings.ReplaceAll(*columns, ",", " "))}
-	c.show = *show
-	if *lease != "" {
-		c.flags = append(c.flags, "--lease", *lease)
-	}
-	if *seeds != "" {
-		c.flags = append(c.flags, "--seeds", *seeds)
-	}
-	if err := c.build(); err != nil {
-		return err
-	}
-	table := &manual.Table{}
+	var table cells.Table
 	for _, row := range rows {
-		if err := c.addRow(table, labels[slices.Index(catalog.Rows, row)], row); err != nil {
-			return fmt.Errorf("%s: %w", row.Name(), err)
+		own, errRow := runRow(checkout, dir, row, stored)
+		if errRow != nil { // the other rows take long, so one run should report them all
+			err = errors.Join(err, fmt.Errorf("%s: %w", row.Name(), errRow))
+			continue
 		}
+		table = append(table, own...)
 		if *rewrite {
-			if err := rewritePage(checkout.Page(), table, labels); err != nil {
-				return err
-			}
+			stored = stored.Update(own)
+			err = errors.Join(err, manual.Publish(checkout, stored))
 		}
 	}
-	fmt.Print(table.Markdown())
-	if *rewrite {
-		return rewriteSummary(checkout, labels)
+	if len(table) > 0 {
+		fmt.Print(manual.Markdown(table))
 	}
-	if *check {
-		return checkPage(checkout.Page(), table)
-	}
-	return nil
+	return err
 }
 
-// update also empties the cells of a column that is gone, unless only some were computed.
-func update(published, computed *manual.Table) (changes []string) {
-	if *columns != "" {
-		return published.Update(computed, computed.Columns)
-	}
-	return published.Update(computed, slices.Concat(published.Columns, computed.Columns))
-}
-
-func rewritePage(page string, computed *manual.Table, labels []string) error {
-	published, err := manual.Read(page, manual.Simulated)
+func runRow(checkout catalog.Checkout, dir string, row catalog.Row, stored cells.Table) (own cells.Table, err error) {
+	c, err := newComparer(checkout, dir, row)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	update(published, computed)
-	published.Arrange(labels)
-	return published.Write(page, manual.Simulated)
-}
-
-func checkPage(page string, computed *manual.Table) error {
-	published, err := manual.Read(page, manual.Simulated)
-	if err != nil {
-		return err
+	log.Printf("%s (%s)", row.Label(c.version), row.Name())
+	if replays() {
+		own = slices.DeleteFunc(stored.Row(row.Name()), func(c *cells.Cell) bool {
+			return *columns != "" && !slices.Contains(namedColumns(), c.Column)
+		})
+		err = c.replay(own)
+	} else {
+		own, err = c.search(stored)
 	}
-	changes := update(published, computed)
-	if len(changes) > 0 {
-		return fmt.Errorf("%s is outdated; read the new counterexamples, and use -rewrite\n%s", page, strings.Join(changes, "\n"))
+	if err == nil && *show {
+		for _, cell := range own {
+			printWithoutCounterexample(cell)
+		}
+		fmt.Println()
 	}
-	return nil
+	return own, err
 }

@@ -1,38 +1,72 @@
 package main
 
 import (
+	"os"
 	"slices"
 	"testing"
 
 	"github.com/picklock-dev/picklock/examples/libraries/internal/catalog"
+	"github.com/picklock-dev/picklock/examples/libraries/internal/cells"
 	"github.com/picklock-dev/picklock/examples/libraries/internal/manual"
 )
 
-// TestPage checks what needs no run: the table has the pinned versions and all real results, and the README agrees.
-func TestPage(t *testing.T) {
+func published(t *testing.T) (catalog.Checkout, cells.Table) {
+	t.Helper()
 	checkout, err := catalog.FindCheckout()
 	must(t, err)
-	labels, err := checkout.Labels()
+	table, err := cells.Read(checkout.Cells())
 	must(t, err)
-	simulated, err := manual.Read(checkout.Page(), manual.Simulated)
-	must(t, err)
-	onServers, err := manual.Read(checkout.Page(), manual.Real)
-	must(t, err)
-	if !slices.Equal(simulated.Rows, labels) {
-		t.Errorf("the table has the rows %q; want %q", simulated.Rows, labels)
+	return checkout, table
+}
+
+func TestPage(t *testing.T) {
+	checkout, table := published(t)
+	if *rewrite {
+		must(t, manual.Publish(checkout, table))
 	}
-	short, err := manual.Read(checkout.Path("README.md"), manual.Simulated)
+	must(t, manual.Check(checkout, table))
+}
+
+func TestCatalogHasTheBuiltInColumns(t *testing.T) {
+	checkout, _ := published(t)
+	files, err := os.ReadDir(checkout.Path("cmd/picklock/internal/compare/cases/columns"))
 	must(t, err)
-	if want := summary(simulated, labels).Markdown(); short.Markdown() != want {
-		t.Errorf("the table of README.md differs from the manual's; want\n%s", want)
+	if len(files) != len(catalog.Columns) {
+		t.Errorf("compare has %d columns, and the catalog %d", len(files), len(catalog.Columns))
 	}
-	for i, row := range labels {
-		if !catalog.Rows[i].Hangs && !slices.Contains(onServers.Rows, row) {
-			t.Errorf("%s has not run on real servers", row)
+	for _, file := range files {
+		if !slices.ContainsFunc(catalog.Columns, func(c catalog.Column) bool { return c.Name+".yaml" == file.Name() }) {
+			t.Errorf("the catalog lacks %s", file.Name())
 		}
-		for _, column := range onServers.Columns {
-			if lacking := manual.Lacks(simulated.Get(row, column), onServers.Get(row, column)); len(lacking) > 0 {
-				t.Errorf("%s, %s: only real servers show %v", row, column, lacking)
+	}
+}
+
+// leastDraws is half of what the guide states, since a draw whose fault hits nothing does not count.
+func leastDraws(row catalog.Row) uint {
+	if row.Language == catalog.Java && !row.ZooKeeper {
+		return 50
+	}
+	return 250
+}
+
+func TestStoredCellsAreComplete(t *testing.T) {
+	checkout, table := published(t)
+	for _, row := range catalog.Rows {
+		version, err := checkout.Version(row.Library)
+		must(t, err)
+		tried := slices.ContainsFunc(table.Row(row.Name()), func(c *cells.Cell) bool { return c.Real != nil })
+		if !tried && !row.Hangs && !row.Sentinel {
+			t.Errorf("%s has not run on real servers", row.Name())
+		}
+		for _, column := range catalog.Columns {
+			switch c := table.Find(row.Name(), column.Name); {
+			case column.ZooKeeperOnly && !row.ZooKeeper:
+			case c == nil || c.Version != version:
+				t.Errorf("%s, %s: the version %q has not been searched", row.Name(), column.Name, version)
+			case c.Real != nil && len(cells.Without(c.Real.Results, c.Results())) > 0:
+				t.Errorf("%s, %s is %v, but real servers show %v", c.Row, c.Column, c.Results(), c.Real.Results)
+			case c.Search.Bad() == nil && c.Search.Drawn < leastDraws(row):
+				t.Errorf("%s, %s is good after only %d drawn cases", c.Row, c.Column, c.Search.Drawn)
 			}
 		}
 	}

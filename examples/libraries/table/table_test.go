@@ -3,57 +3,159 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"reflect"
+	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 
+	"github.com/picklock-dev/picklock/examples/libraries/internal/catalog"
+	"github.com/picklock-dev/picklock/examples/libraries/internal/cells"
 	"github.com/picklock-dev/picklock/examples/libraries/internal/manual"
 )
 
-const header = "lock,fault,runs,overlap,stale_write,stuck,failed,seeds,refused\n"
+const (
+	header = "fault,lease_seconds,seeds,drawn,left_out,cut_short,longest_idle_seconds,longest_overlap_seconds," +
+		"runs,fenced,gave_up\n"
+	pause   = header + "pause,8,50,7,6,5,4.5,0.25,"
+	overlap = `[{"fault": "pause", "result": "overlap", "case": "pause/mixed", "seed": 3}]`
+)
 
-func TestReadRow(t *testing.T) {
-	for counts, want := range map[string]string{
-		"9,0,0,0,0,10,0": "ok",
-		"0,0,0,0,0,10,0": "not tested",
-		"0,0,0,0,2,10,0": "failed",
-		"9,1,0,0,0,10,3": "overlap refused",
-		"9,0,1,1,0,10,0": "stale stuck",
+func output(counts, cases string) fstest.MapFS {
+	return fstest.MapFS{"compare.csv": {Data: []byte(counts)}, "cases.json": {Data: []byte(cases)}}
+}
+
+func cellOf(t *testing.T, counts, cases string) *cells.Cell {
+	t.Helper()
+	table, err := readOutput(output(pause+counts, cases))
+	must(t, err)
+	table[0].Row, table[0].Version = "redsync/TestRedsyncRenewed", "1.0"
+	return table[0]
+}
+
+func TestReadOutput(t *testing.T) {
+	want := cells.Search{
+		Lease: 8, Seeds: 50, Runs: 9, Drawn: 7, LeftOut: 6, Fenced: 2, CutShort: 5, GaveUp: 1, LongestIdle: 4.5,
+		LongestOverlap: 0.25, Counterexamples: []cells.Counterexample{{Result: cells.Overlap, Case: "pause/mixed", Seed: 3}},
+	}
+	if got := cellOf(t, "9,2,1", overlap).Search; !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v; want %+v", got, want)
+	}
+	for counts, want := range map[string]cells.Result{
+		"9,0,0": cells.OK, "0,0,0": cells.NotTested, "9,1,0": cells.Fenced, "9,0,1": cells.GivesUp,
 	} {
-		if got := tableOf(t, "a", counts).Get("a", "pause"); got != want {
+		if got := cellOf(t, counts, "[]").Results(); !slices.Equal(got, []cells.Result{want}) {
 			t.Errorf("%s is %q; want %q", counts, got, want)
 		}
 	}
-	for _, bad := range []string{"", header, header + "a,pause,9", header + "a,pause,9,,0,0,0,10,0", "fault,runs\npause,9"} {
-		if readRow(&manual.Table{}, "a", strings.NewReader(bad)) == nil {
+	for _, bad := range [][2]string{
+		{"", "[]"},
+		{header, "[]"},
+		{pause + "9", "[]"},
+		{pause + "9,,0", "[]"},
+		{"fault,runs\npause,9", "[]"},
+		{pause + "9,0,0", ""},
+		{pause + "9,0,0", `[{"fault": "crash"}]`},
+	} {
+		if _, err := readOutput(output(bad[0], bad[1])); err == nil {
 			t.Errorf("%q was accepted", bad)
 		}
 	}
 }
 
-func TestCheckAndRewriteOneRow(t *testing.T) {
-	const before, after = "text\n\n" + manual.Simulated + "\n| Library | pause |\n| --- | --- |\n", "\nmore text\n"
-	page := filepath.Join(t.TempDir(), "page.md")
-	must(t, os.WriteFile(page, []byte(before+"| a 1.0 | ok |\n| b | stuck |\n"+after), 0o600))
-	must(t, checkPage(page, tableOf(t, "a 1.0", "9,0,0,0,0,10,0")))
-	if checkPage(page, tableOf(t, "a 1.0", "9,1,0,0,0,10,0")) == nil {
-		t.Error("a changed cell passes")
+func TestReplayMustRecur(t *testing.T) {
+	bad := cellOf(t, "9,0,0", overlap)
+	stored := bad.Search.Counterexamples[0]
+	must(t, recurs(stored, 8, bad))
+	if recurs(stored, 8, cellOf(t, "9,0,0", "[]")) == nil {
+		t.Error("a changed result passes")
 	}
-	upgraded := tableOf(t, "a 2.0", "9,0,0,0,0,10,0")
-	if checkPage(page, upgraded) == nil {
+	if recurs(stored, 30, bad) == nil {
+		t.Error("a changed lease passes")
+	}
+	err := (&comparer{version: "2.0"}).replay(cells.Table{cellOf(t, "9,0,0", "[]")})
+	if err == nil {
 		t.Error("a changed version passes")
-	}
-	must(t, rewritePage(page, upgraded, []string{"a 2.0", "b"}))
-	got, err := os.ReadFile(page)
-	must(t, err)
-	if want := before + "| a 2.0 | ok |\n| b | stuck |\n" + after; string(got) != want {
-		t.Errorf("the page is\n%s\nwant\n%s", got, want)
 	}
 }
 
-func tableOf(t *testing.T, label, counts string) *manual.Table {
-	table := &manual.Table{}
-	must(t, readRow(table, label, strings.NewReader(header+"lock,pause,"+counts)))
-	return table
+func TestMarks(t *testing.T) {
+	long := &cells.Trial{Results: []cells.Result{cells.Overlap}, LongestOverlap: 1}
+	for _, test := range []struct {
+		cases          string
+		tested, missed *cells.Trial
+		want           string
+	}{
+		{"[]", nil, nil, "ok"},
+		{"[]", &cells.Trial{}, nil, "**ok**"},
+		{"[]", &cells.Trial{}, long, "overlap†"},
+		{overlap, &cells.Trial{}, nil, "brief overlap"},
+		{overlap, nil, &cells.Trial{Results: long.Results}, "overlap"},
+		{overlap, long, &cells.Trial{Results: []cells.Result{cells.Stale}}, "**overlap**, stale†"},
+	} {
+		c := cellOf(t, "9,0,0", test.cases)
+		c.Real, c.Missed = test.tested, test.missed
+		if got := manual.Markdown(cells.Table{c}); !strings.HasSuffix(got, "| 8 s | "+test.want+" |\n") {
+			t.Errorf("want the cell %q in\n%s", test.want, got)
+		}
+	}
+}
+
+func TestNewVersionLosesItsConfirmation(t *testing.T) {
+	table := cells.Table{cellOf(t, "9,0,0", "[]")}
+	table[0].Real = &cells.Trial{}
+	searched := cellOf(t, "9,0,0", overlap)
+	table = table.Update(cells.Table{searched})
+	if len(table) != 1 || table[0].Real == nil || table[0].Search.Bad() == nil {
+		t.Errorf("after a new search: %+v", table[0])
+	}
+	searched.Version = "2.0"
+	table = table.Update(cells.Table{searched})
+	if table[0].Real != nil || table[0].Version != "2.0" {
+		t.Errorf("after an upgrade: %+v", table[0])
+	}
+}
+
+func TestPublishAndCheck(t *testing.T) {
+	const before, after = "text\n\n<!-- generated from examples/libraries/cells.jsonl -->\n", "\nmore\n\ntext\n"
+	checkout := catalog.Checkout(t.TempDir())
+	for _, page := range []string{checkout.Path("README.md"), checkout.Path("docs/guides/libraries.md"), checkout.Cells()} {
+		must(t, os.MkdirAll(filepath.Dir(page), 0o755))
+		must(t, os.WriteFile(page, []byte(before+"| old |\n"+after), 0o600))
+	}
+	table := cells.Table{cellOf(t, "9,0,0", overlap)}
+	must(t, manual.Publish(checkout, table))
+	stored, err := cells.Read(checkout.Cells())
+	must(t, err)
+	page, err := os.ReadFile(checkout.Path("README.md"))
+	must(t, err)
+	if !reflect.DeepEqual(stored, table) || string(page) != before+manual.Markdown(table)+after {
+		t.Errorf("stored %+v, with the page\n%s", stored, page)
+	}
+	must(t, manual.Check(checkout, table))
+	if manual.Check(checkout, cells.Table{cellOf(t, "9,0,0", "[]")}) == nil {
+		t.Error("a changed cell passes")
+	}
+}
+
+func TestDamagedDataFileIsRefused(t *testing.T) {
+	const cell = `{"row": "a", "column": "b", "search": {"lease_seconds": 1, "counterexamples": [{"result": "stale"}]}}`
+	read := func(text string) error {
+		file := filepath.Join(t.TempDir(), "cells.jsonl")
+		must(t, os.WriteFile(file, []byte(text), 0o600))
+		_, err := cells.Read(file)
+		return err
+	}
+	must(t, read("\ufeff"+cell+"\r\n\r\n"))
+	for _, text := range []string{
+		"{}", cell[:30], cell + cell, cell + "\n" + cell, strings.Replace(cell, "stale", "stael", 1),
+		strings.Replace(cell, "counterexamples", "examples", 1),
+	} {
+		err := read(text)
+		if err == nil {
+			t.Errorf("%s was accepted", text)
+		}
+	}
 }
 
 func must(t *testing.T, err error) {

@@ -14,6 +14,7 @@ import (
 // Finding is the result of Check.
 type Finding struct {
 	Anomalies      []anomaly.Anomaly
+	LongestOverlap time.Duration
 	ContendedUntil time.Duration // the latest of any lock; see anomaly.Report
 	StaleToken     bool          // a grant's token is not above all earlier ones of its lock
 }
@@ -32,6 +33,7 @@ func Check(events []history.Event, grace time.Duration) Finding {
 		ofLock := slices.DeleteFunc(slices.Clone(events), func(e history.Event) bool { return e.Key != "" && e.Key != name })
 		report := anomaly.Check(&history.History{Header: header, Events: ofLock})
 		finding.Anomalies = append(finding.Anomalies, report.Anomalies...)
+		finding.LongestOverlap = max(finding.LongestOverlap, report.LongestOverlap)
 		finding.ContendedUntil = max(finding.ContendedUntil, report.ContendedUntil)
 		finding.StaleToken = finding.StaleToken || !tokensRise(ofLock)
 	}

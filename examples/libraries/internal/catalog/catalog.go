@@ -39,6 +39,8 @@ type Row struct {
 	Expires, NoLease bool
 	// Hangs says that real processes often get stuck without a fault, so that a trial says nothing about its fault.
 	Hangs bool
+	// Sentinel says that it finds its primary through Sentinel, which the test on real servers does not start.
+	Sentinel bool
 }
 
 var (
@@ -62,6 +64,7 @@ var (
 var Rows = []Row{
 	{Library: redisson, Adapter: "Plain"},
 	{Library: redisson, Adapter: "Fenced", Use: "tokens"},
+	{Library: redisson, Adapter: "Sentinel", Use: "tokens, Sentinel", Sentinel: true},
 	{Library: spring, Adapter: "Plain", Expires: true},
 	{Library: spring, Adapter: "Renewed", Use: "renewal"},
 	{Library: redisPy, Adapter: "Lock", NoLease: true},
@@ -91,22 +94,34 @@ var Rows = []Row{
 // Name identifies a row, as in "curator/Listening".
 func (r Row) Name() string { return r.ID + "/" + r.Adapter }
 
+// Label is the row's first cell.
+func (r Row) Label(version string) string {
+	label := strings.TrimSpace(r.Title + " " + version)
+	if r.Servers > 1 {
+		label += fmt.Sprintf(", %d servers", r.Servers)
+	}
+	if r.Use != "" {
+		label += " + " + r.Use
+	}
+	return label
+}
+
 // Select returns the rows that the words name, by library or by [Row.Name]. No word selects all.
 func Select(words []string) ([]Row, error) {
 	if len(words) == 0 {
 		return Rows, nil
 	}
-	var ids []string
+	var names []string
 	var selected []Row
 	for _, r := range Rows {
-		ids = append(ids, r.ID)
+		names = append(names, r.Name())
 		if slices.ContainsFunc(words, r.matches) {
 			selected = append(selected, r)
 		}
 	}
 	for _, word := range words {
 		if !slices.ContainsFunc(selected, func(r Row) bool { return r.matches(word) }) {
-			return nil, fmt.Errorf("there is no library %q; want one of %s", word, strings.Join(slices.Compact(ids), ", "))
+			return nil, fmt.Errorf("there is no library or row %q; the rows are %s", word, strings.Join(names, ", "))
 		}
 	}
 	return selected, nil

@@ -25,8 +25,8 @@ func FindCheckout() (Checkout, error) {
 // Path resolves a path of the checkout.
 func (c Checkout) Path(name string) string { return filepath.Join(string(c), name) }
 
-// Page is the page of the manual that has the table.
-func (c Checkout) Page() string { return c.Path("docs/guides/libraries.md") }
+// Cells is the data file of the table.
+func (c Checkout) Cells() string { return c.Path("examples/libraries/cells.jsonl") }
 
 // ecosystem says how a language pins and installs its packages.
 type ecosystem struct {
@@ -52,30 +52,11 @@ var ecosystems = map[Language]ecosystem{
 	},
 }
 
-// Labels returns the first cell of each of [Rows], which has the pinned version.
-func (c Checkout) Labels() ([]string, error) {
-	var labels []string
-	for _, r := range Rows {
-		label := r.Title
-		if r.Package != "" {
-			version, err := c.version(r.Library)
-			if err != nil {
-				return nil, err
-			}
-			label += " " + version
-		}
-		if r.Servers > 1 {
-			label += fmt.Sprintf(", %d servers", r.Servers)
-		}
-		if r.Use != "" {
-			label += " + " + r.Use
-		}
-		labels = append(labels, label)
+// Version returns the pinned version of a library, or "" for picklock's own.
+func (c Checkout) Version(l Library) (string, error) {
+	if l.Package == "" {
+		return "", nil
 	}
-	return labels, nil
-}
-
-func (c Checkout) version(l Library) (string, error) {
 	e := ecosystems[l.Language]
 	text, err := os.ReadFile(c.Path(e.manifests[0]))
 	if err != nil {

@@ -1,152 +1,97 @@
-// Package manual reads and writes the generated tables of docs/guides/libraries.md.
+// Package manual generates the tables of libraries in the README and in docs/guides/libraries.md.
 package manual
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"slices"
 	"strings"
+
+	"github.com/picklock-dev/picklock/examples/libraries/internal/catalog"
+	"github.com/picklock-dev/picklock/examples/libraries/internal/cells"
 )
 
-// Each table follows its marker, and ends at an empty line.
-const (
-	Simulated = "<!-- generated: simulated -->"
-	Real      = "<!-- generated: real -->"
-)
+// marker precedes a table, which ends at an empty line.
+const marker = "<!-- generated from examples/libraries/cells.jsonl -->"
 
-// What a cell can say.
-const (
-	OK        = "ok"
-	NotTested = "not tested"
-	Overlap   = "overlap"
-	Stale     = "stale"
-	Refused   = "refused"
-	Stuck     = "stuck"
-	Failed    = "failed"
-
-	inapplicable = "-"
-)
-
-var badResults = []string{Overlap, Stale, Refused, Stuck, Failed}
-
-// Cell words a set of bad results.
-func Cell(results []string) string {
-	ordered := slices.DeleteFunc(slices.Clone(badResults), func(r string) bool { return !slices.Contains(results, r) })
-	return cmp.Or(strings.Join(ordered, " "), OK)
+// page is a file of the manual with its part of the table.
+type page struct {
+	path  string
+	table cells.Table
 }
 
-// Lacks returns the bad results of another cell that a cell does not have.
-func Lacks(cell, other string) []string {
-	return slices.DeleteFunc(strings.Fields(other), func(r string) bool {
-		return !slices.Contains(badResults, r) || slices.Contains(strings.Fields(cell), r)
-	})
-}
-
-// Table has a cell for each row and column. The zero value is empty.
-type Table struct {
-	Rows, Columns []string
-	cells         map[[2]string]string
-}
-
-// Get returns a cell.
-func (t *Table) Get(row, column string) string {
-	return cmp.Or(t.cells[[2]string{row, column}], inapplicable)
-}
-
-// Set changes a cell, and appends its row and its column if they are new.
-func (t *Table) Set(row, column, cell string) {
-	if t.cells == nil {
-		t.cells = map[[2]string]string{}
+func pagesOf(checkout catalog.Checkout, table cells.Table) []page {
+	return []page{
+		{checkout.Path("docs/guides/libraries.md"), table},
+		{checkout.Path("README.md"), arrange(table, inReadme)},
 	}
-	if !slices.Contains(t.Rows, row) {
-		t.Rows = append(t.Rows, row)
-	}
-	if !slices.Contains(t.Columns, column) {
-		t.Columns = append(t.Columns, column)
-	}
-	t.cells[[2]string{row, column}] = cell
 }
 
-// Update replaces some columns of the rows that a newer table has, and describes each cell that changes.
-func (t *Table) Update(newer *Table, columns []string) (changes []string) {
-	for _, row := range newer.Rows {
-		for _, column := range columns {
-			if was, is := t.Get(row, column), newer.Get(row, column); was != is {
-				changes = append(changes, fmt.Sprintf("%s, %s: %q is now %q", row, column, was, is))
-				t.Set(row, column, is)
+// inReadme takes a library's last row on one server, which switches the most on.
+func inReadme(row catalog.Row, column catalog.Column) bool {
+	for _, other := range slices.Backward(catalog.Rows) {
+		if other.Title == row.Title && other.Servers <= 1 {
+			return other == row && column.InReadme
+		}
+	}
+	return false
+}
+
+// arrange returns some cells in the order of the catalog, without those that it no longer has.
+func arrange(table cells.Table, keep func(catalog.Row, catalog.Column) bool) (kept cells.Table) {
+	for _, row := range catalog.Rows {
+		for _, column := range catalog.Columns {
+			if c := table.Find(row.Name(), column.Name); c != nil && keep(row, column) {
+				kept = append(kept, c)
 			}
 		}
 	}
-	return changes
+	return kept
 }
 
-// Arrange puts the rows into the given order, and drops all others.
-func (t *Table) Arrange(rows []string) {
-	t.Rows = slices.DeleteFunc(slices.Clone(rows), func(row string) bool { return !slices.Contains(t.Rows, row) })
-}
-
-// Markdown ends with a newline.
-func (t *Table) Markdown() string {
-	line := func(first string, rest []string) string {
-		return "| " + first + " | " + strings.Join(rest, " | ") + " |\n"
-	}
-	text := line("Library", t.Columns) + line("---", slices.Repeat([]string{"---"}, len(t.Columns)))
-	for _, row := range t.Rows {
-		var cells []string
-		for _, column := range t.Columns {
-			cells = append(cells, t.Get(row, column))
-		}
-		text += line(row, cells)
-	}
-	return text
-}
-
-// Read reads the table that follows a marker.
-func Read(page, marker string) (*Table, error) {
-	lines, from, to, err := locate(page, marker)
-	if err != nil {
-		return nil, err
-	}
-	split := func(line string) []string { return strings.Split(strings.Trim(line, "| \r\n"), " | ") }
-	t := &Table{}
-	for i := from + 2; i < to; i++ {
-		columns, cells := split(lines[from]), split(lines[i])
-		if len(cells) != len(columns) {
-			return nil, fmt.Errorf("%s:%d: the row has %d cells; want %d", page, i+1, len(cells), len(columns))
-		}
-		if slices.Contains(t.Rows, cells[0]) {
-			return nil, fmt.Errorf("%s:%d: the row %q comes twice", page, i+1, cells[0])
-		}
-		for k := 1; k < len(cells); k++ {
-			t.Set(cells[0], columns[k], cells[k])
-		}
-	}
-	return t, nil
-}
-
-// Write replaces the table that follows a marker.
-func (t *Table) Write(page, marker string) error {
-	lines, from, to, err := locate(page, marker)
+// Publish writes the data file and both pages.
+func Publish(checkout catalog.Checkout, table cells.Table) error {
+	table = arrange(table, func(catalog.Row, catalog.Column) bool { return true })
+	err := table.Write(checkout.Cells())
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(page, []byte(strings.Join(slices.Replace(lines, from, to, t.Markdown()), "")), 0o644)
+	for _, p := range pagesOf(checkout, table) {
+		_, generated, err := p.generate()
+		if err == nil {
+			err = os.WriteFile(p.path, []byte(generated), 0o644)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
-// locate returns the lines of a page, and the range of those that are the table.
-func locate(page, marker string) (lines []string, from, to int, err error) {
-	text, err := os.ReadFile(page)
+// Check fails if a page does not show the table.
+func Check(checkout catalog.Checkout, table cells.Table) error {
+	for _, p := range pagesOf(checkout, table) {
+		current, generated, err := p.generate()
+		if err != nil {
+			return err
+		}
+		if current != generated {
+			return fmt.Errorf("%s differs from cells.jsonl; run go -C examples test ./libraries/table -args -rewrite", p.path)
+		}
+	}
+	return nil
+}
+
+func (p page) generate() (current, generated string, err error) {
+	text, err := os.ReadFile(p.path)
 	if err != nil {
-		return nil, 0, 0, err
+		return "", "", err
 	}
-	lines = slices.Collect(strings.Lines(string(text)))
-	from = 1 + slices.IndexFunc(lines, func(line string) bool { return strings.TrimSpace(line) == marker })
-	if from == 0 {
-		return nil, 0, 0, fmt.Errorf("%s lacks the line %s", page, marker)
+	current = strings.ReplaceAll(string(text), "\r\n", "\n")
+	before, rest, _ := strings.Cut(current, marker)
+	_, after, found := strings.Cut(rest, "\n\n")
+	if !found {
+		return "", "", fmt.Errorf("%s: want the line %s, a table and an empty line", p.path, marker)
 	}
-	for to = from; to < len(lines) && strings.TrimSpace(lines[to]) != ""; {
-		to++
-	}
-	return lines, from, to, nil
+	return current, before + marker + "\n" + Markdown(p.table) + "\n" + after, nil
 }
