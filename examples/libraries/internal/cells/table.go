@@ -6,11 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/base/textfile"
 )
 
 // Table has at most one cell for each row and column.
@@ -48,11 +48,12 @@ func (t Table) Update(searched Table) Table {
 
 // Read reads a file with one cell on each line.
 func Read(path string) (t Table, err error) {
-	text, err := os.ReadFile(path)
+	const largest = 16 << 20
+	text, err := textfile.Read(path, largest)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	for i, line := range bytes.Split(bytes.TrimPrefix(text, []byte("\ufeff")), []byte("\n")) {
+	for i, line := range bytes.Split([]byte(text), []byte("\n")) {
 		if len(bytes.TrimSpace(line)) == 0 {
 			continue
 		}
