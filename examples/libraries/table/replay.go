@@ -41,7 +41,7 @@ func (c *comparer) replaySeed(seed string, stored []cells.Counterexample, lease 
 		}
 	}
 	dir := filepath.Join(c.dir, "seed-"+seed)
-	replayed, err := c.compare(dir, io.Discard, append([]string{"--seeds", seed}, cases...)...)
+	replayed, err := c.compare(dir, io.Discard, append([]string{"--seeds", seed + "-" + seed}, cases...)...)
 	if err != nil {
 		return err
 	}
