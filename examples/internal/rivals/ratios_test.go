@@ -33,7 +33,7 @@ func BenchmarkRatios(b *testing.B) {
 		{"alone", near, load{contenders: 1, window: 60 * time.Millisecond}, againstRivals, []int{0, 1}, 61},
 		{"crowd", near, load{contenders: 200, window: 1600 * time.Millisecond}, againstRivals, []int{1}, 7},
 		{"overload", far, sixteen, againstCapacity, []int{0, 1}, 5},
-		{"replicas", far, load{contenders: 100, window: 1600 * time.Millisecond}, againstCapacity, []int{1}, 5},
+		{"replicas", far, load{contenders: 100, window: 5 * time.Second}, againstCapacity, []int{1}, 7},
 	} {
 		for _, backend := range row.backends {
 			for _, l := range row.load.variants() {
