@@ -121,6 +121,7 @@ func runRow(checkout catalog.Checkout, dir string, row catalog.Row, stored cells
 		err = c.replay(own)
 	} else {
 		own, err = c.search(stored)
+		warnOfMissedResults(own, stored)
 	}
 	if err == nil && *show {
 		for _, cell := range own {

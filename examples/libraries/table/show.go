@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"io/fs"
+	"log"
 	"os"
 	"path"
 	"path/filepath"
@@ -37,5 +38,15 @@ func printWithoutCounterexample(c *cells.Cell) {
 	}
 	if c.Missed != nil {
 		fmt.Printf("\n== %s: real servers showed %v\n\n%s\n", c.Column, c.Missed.Results, c.Missed.Method)
+	}
+}
+
+// warnOfMissedResults keeps a new search from hiding what only real servers have shown.
+func warnOfMissedResults(searched, stored cells.Table) {
+	for _, c := range searched {
+		if old := stored.Find(c.Row, c.Column); old != nil && old.Missed != nil {
+			log.Printf("note: under %s, real servers showed %v with version %s and a lease of %g s, "+
+				"which a search can miss. %s", c.Column, old.Missed.Results, old.Version, old.Search.Lease, old.Missed.Method)
+		}
 	}
 }
