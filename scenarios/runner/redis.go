@@ -167,10 +167,11 @@ func (r *redises) connect(c *client, environment *impl.Environment, _ []*client)
 		environment.Servers = slices.Clone(r.seedNodes)
 		return links, nil
 	}
+	dial := c.redisDialer()
 	for _, machine := range r.run.scenario.ServerMachines() {
 		environment.Servers = append(environment.Servers, machine+redisPort)
 		if !r.run.entry.Library { // that one brings its own client
-			server, open := c.redis(machine)
+			server, open := c.redis(machine, dial)
 			environment.Redises, links.opens = append(environment.Redises, server), append(links.opens, open)
 		}
 	}
@@ -202,7 +203,7 @@ func (l redisLinks) open(ctx context.Context) {
 }
 
 // redis makes a client's way to one Redis machine, over either transport. Nothing is sent before open is called.
-func (c *client) redis(machine string) (server impl.Redis, open func(context.Context)) {
+func (c *client) redis(machine string, dial dialFunc) (server impl.Redis, open func(context.Context)) {
 	retries := c.run.scenario.Retries
 	if retries == 0 && (c.run.scenario.Production || c.run.scenario.AsDeployed) {
 		retries = 3 // as go-redis
@@ -211,7 +212,7 @@ func (c *client) redis(machine string) (server impl.Redis, open func(context.Con
 		direct := c.process.NewDirectClient(sim.DirectConfig{Address: machine})
 		return directRedis{direct, retries}, func(ctx context.Context) { _ = direct.Connect(ctx) }
 	}
-	options := RedisOptions(c.machineContext(), c.process.Dial, machine+redisPort)
+	options := RedisOptions(c.machineContext(), dial, machine+redisPort)
 	wire := goredis.NewClient(options)
 	context.AfterFunc(c.process.Context(), func() { _ = wire.Close() }) // or it goes on dialing a server that is gone
 	return redislock.FromGoRedis(wire), func(ctx context.Context) { _ = wire.Ping(ctx).Err() }

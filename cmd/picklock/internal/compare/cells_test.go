@@ -184,3 +184,27 @@ func TestRedlockDoesNotFloodAServer(t *testing.T) {
 		}
 	}
 }
+
+// Redlock has many requests that time out or are refused together, and go-redis retries them.
+func TestSimultaneousRetriesRepeat(t *testing.T) {
+	long.ForChange(t)
+	for _, name := range []string{"server-outage/frozen/first/work", "partition/reset/successor/acquire-3"} {
+		table := filled(t, 1, []string{"redis/redlock"}, name)
+		c := table.rows[0].cells[0]
+		all, err := c.groups[0].Cases(nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		hashes := map[uint64]bool{}
+		for range 5 {
+			outcome, err := runner.Finish(t, table.setup(c.lock, all[0].Scenario, 1))
+			if err != nil {
+				t.Fatal(err)
+			}
+			hashes[outcome.Hash] = true
+		}
+		if len(hashes) != 1 {
+			t.Errorf("five runs of %s have %d traces", name, len(hashes))
+		}
+	}
+}
