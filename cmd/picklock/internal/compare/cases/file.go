@@ -44,6 +44,10 @@ func File(word string) ([]byte, error) {
 			}
 		}
 	}
+	if slices.Contains(names, name) {
+		return nil, cli.Usage("%s is a form with several cases: name one that the page of compare lists, "+
+			"or the whole column %s", word, column)
+	}
 	return nil, cli.Usage("%s has no case %q: want one that the page of compare lists; its forms are %s", column, name,
 		strings.Join(append(names, mixed), ", "))
 }
