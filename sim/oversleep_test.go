@@ -204,3 +204,13 @@ func TestOversleepLeavesOneWaiterAlone(t *testing.T) {
 		}
 	}))
 }
+
+// Neither the attempts that a wait must make on time nor the usual step apply to an abandoned one.
+func TestWaivedWaitOversleepsByItsOwnStep(t *testing.T) {
+	const step = 4 * pollStep
+	waive := func(_ *World, waiter *Node) { waiter.WaiveAttempts(step) }
+	attempts := polling{after: 1000, prepare: waive}.attempts(t)
+	if between(attempts, time.Second, step) > 0 || between(attempts, step, step+time.Second) == 0 {
+		t.Errorf("attempts at %v, want a pause of %v", attempts, step)
+	}
+}

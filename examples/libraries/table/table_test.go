@@ -1,6 +1,7 @@
 package main
 
 import (
+	"log"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -113,6 +114,38 @@ func TestNewVersionLosesItsConfirmation(t *testing.T) {
 	table = table.Update(cells.Table{searched})
 	if table[0].Real != nil || table[0].Version != "2.0" {
 		t.Errorf("after an upgrade: %+v", table[0])
+	}
+}
+
+// The command is a script that reports the seeds it was given.
+func TestSearchKeepsTheDepthOfACell(t *testing.T) {
+	dir := t.TempDir()
+	c := &comparer{checkout: catalog.Checkout(dir), picklock: filepath.Join(dir, "picklock"), dir: dir, row: catalog.Rows[0]}
+	script := `#!/bin/sh
+while [ "$1" != --out ]; do shift; done
+mkdir -p "$2" && cd "$2" && echo '[]' >cases.json
+echo "` + header + `pause,8,${4#1-},7,6,5,4.5,0.25,9,0,0" >compare.csv`
+	must(t, os.WriteFile(c.picklock, []byte(script), 0o700))
+	must(t, os.Mkdir(c.checkout.Path("examples"), 0o700))
+	for stored, want := range map[uint]uint{10: 50, 200: 200} {
+		table, err := c.search(cells.Table{{Row: c.row.Name(), Column: "pause", Search: cells.Search{Seeds: stored}}})
+		must(t, err)
+		if got := table[0].Search.Seeds; got != want {
+			t.Errorf("a cell with %d seeds gets %d, want %d", stored, got, want)
+		}
+	}
+}
+
+func TestSearchNamesWhatOnlyRealServersShowed(t *testing.T) {
+	var notes strings.Builder
+	log.SetOutput(&notes)
+	defer log.SetOutput(os.Stderr)
+	searched, stored := cells.Table{cellOf(t, "9,0,0", "[]")}, cells.Table{cellOf(t, "9,0,0", "[]")}
+	warnOfMissedResults(searched, stored)
+	stored[0].Missed = &cells.Trial{Results: []cells.Result{cells.Stuck}}
+	warnOfMissedResults(searched, stored)
+	if strings.Count(notes.String(), "\n") != 1 || !strings.Contains(notes.String(), "[stuck]") {
+		t.Errorf("notes: %q", &notes)
 	}
 }
 

@@ -50,6 +50,15 @@ func TestSearchFindsALateGrant(t *testing.T) {
 	}
 }
 
+// The table publishes that an overlap is brief, so a brief one must not end the search.
+func TestSearchGoesOnAfterABriefOverlap(t *testing.T) {
+	long.ForChange(t)
+	c := cellOf(t, "zk/locker", "session-expiry")
+	if c.bad[resultOverlap] == 0 || c.longestOverlap >= time.Second || c.search.seeds != defaultSeeds {
+		t.Errorf("after %d seeds: %+v", c.search.seeds, c.tally)
+	}
+}
+
 func TestDrawThatIsBadWithoutItsFaultIsLeftOut(t *testing.T) {
 	long.ForChange(t)
 	file := drawnColumn(t, "clock store step +1ms WHEN")
