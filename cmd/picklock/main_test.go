@@ -52,17 +52,31 @@ func TestMain(m *testing.M) {
 //
 // The conditions [change] and [release] hold from that tier on; see package long.
 // The condition [exists:NAME] asks for a file or a program. In CI it always holds, so a script fails if one is missing.
-func TestScripts(t *testing.T) {
+func TestScripts(t *testing.T) { runScripts(t, nil) }
+
+// These scripts have a test of their own, so that the release checks need not repeat the others.
+func TestScriptsWithReleaseSteps(t *testing.T) { runScripts(t, long.RunsReleaseTests) }
+
+// runScripts takes the scripts that have the condition [release], or all others if isRelease is nil.
+func runScripts(t *testing.T, isRelease func() bool) {
 	t.Parallel()
+	files, _ := filepath.Glob(filepath.Join("testdata", "script", "*.txtar"))
+	condition := regexp.MustCompile(`\[!?release\]`)
+	files = slices.DeleteFunc(files, func(file string) bool {
+		return condition.MatchString(read(t, file)) != (isRelease != nil)
+	})
+	if len(files) == 0 {
+		t.Fatal("there is no such script")
+	}
 	testscript.Run(t, testscript.Params{
-		Dir:                 filepath.Join("testdata", "script"),
+		Files:               files,
 		RequireExplicitExec: true,
 		Condition: func(name string) (bool, error) {
 			if name == "change" {
 				return !long.IsQuick(), nil
 			}
 			if name == "release" {
-				return long.RunsReleaseTests(), nil
+				return isRelease(), nil
 			}
 			if path, exists := strings.CutPrefix(name, "exists:"); exists {
 				return installed(path) || long.Required(), nil

@@ -27,8 +27,15 @@ var (
 )
 
 // TestRows runs each row's case on its lock and on the twin.
-func TestRows(t *testing.T) {
-	forEachRow(t, func(t *testing.T, r row, w *worker) {
+func TestRows(t *testing.T) { testRows(t, func(r row) bool { return !r.slow }) }
+
+func TestRowsThatAreSlow(t *testing.T) {
+	tier.ForRelease(t)
+	testRows(t, func(r row) bool { return r.slow })
+}
+
+func testRows(t *testing.T, chosen func(row) bool) {
+	forSomeRows(t, chosen, func(t *testing.T, r row, w *worker) {
 		if r.missed != "" && r.scenario == "" && r.step == "" && r.defect == "" && r.warning == "" {
 			t.Skip("no case shows it: " + r.missed)
 		}
@@ -69,9 +76,6 @@ func TestRows(t *testing.T) {
 }
 
 func (r row) skipIfUnavailable(t *testing.T) {
-	if r.slow {
-		tier.ForRelease(t)
-	}
 	if r.race && !slices.Contains(locktest.VisibleFlags(), "-race") {
 		t.Skip("needs -race")
 	}

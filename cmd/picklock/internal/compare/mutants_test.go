@@ -72,19 +72,18 @@ func optionFor(a impl.Ablation) string {
 	return map[string]string{"with renew=on": ":renew=on", "with replicas": ":replicas=2"}[condition]
 }
 
-// columnsByYield begins with those that show the most mutants.
-func columnsByYield() []string {
+// columnsOfLock begins with those that show the most mutants.
+func columnsOfLock(lock string) []string {
 	first := []string{"none", "long-work", "timeout", "pause", "slow-request", "lost-reply"}
-	rest := slices.DeleteFunc(slices.Clone(cases.Names), func(name string) bool { return slices.Contains(first, name) })
-	return append(first, rest...)
+	return append(first, slices.DeleteFunc(slices.Clone(cases.Names), func(name string) bool {
+		needsZooKeeper := name == "session-expiry" || name == "isolated-server"
+		return slices.Contains(first, name) || needsZooKeeper && strings.HasPrefix(lock, "redis/")
+	})...)
 }
 
 func hasWorseRow(t *testing.T, mutant, lock string, seeds int) bool {
 	t.Helper()
-	for _, column := range columnsByYield() {
-		if strings.HasPrefix(lock, "redis/") && (column == "session-expiry" || column == "isolated-server") {
-			continue
-		}
+	for _, column := range columnsOfLock(lock) {
 		c := searched(t, seeds, drawsPerSeed, []string{mutant}, column).rows[0].cells[0]
 		for _, r := range anomalyResults {
 			if c.bad[r] == 0 || cellOf(t, lock, column).bad[r] > 0 {

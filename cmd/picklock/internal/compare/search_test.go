@@ -15,12 +15,14 @@ func TestDeepSearch(t *testing.T) {
 	const draws = 500
 	for _, lock := range defaultLocks() {
 		t.Run(lock.String(), func(t *testing.T) {
-			locks := []string{lock.String()}
-			for _, c := range filled(t, defaultSeeds, locks).applicable() {
-				if !c.survived() {
-					continue
-				}
-				deep := searched(t, draws/drawsPerSeed, drawsPerSeed, locks, c.fault).rows[0].cells[0]
+			good := slices.DeleteFunc(columnsOfLock(lock.String()), func(column string) bool {
+				return !cellOf(t, lock.String(), column).survived()
+			})
+			if len(good) == 0 {
+				t.Skip("it has no good cell")
+			}
+			for _, deep := range searched(t, draws/drawsPerSeed, drawsPerSeed, []string{lock.String()}, good...).applicable() {
+				c := cellOf(t, lock.String(), deep.fault)
 				if !slices.Equal(deep.results(), c.results()) || deep.drawnRuns() < draws/2 {
 					t.Errorf("%s is %v, but %v after %d drawn cases", c.fault, wordsOf(c.results()),
 						wordsOf(deep.results()), deep.drawnRuns())
