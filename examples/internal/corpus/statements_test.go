@@ -25,7 +25,7 @@ var statementRows = []row{
 	{
 		design: abandonedPoller, bug: "lockBroken", defect: "stuck/leaked/late-retry", blames: "poll",
 		scenario: clients(holds("0s", "520ms"), "wait 30ms, lock for 5ms, unlock, repeat 12", holds("480ms", "5ms")),
-		says:     "Stop the retries",
+		says:     "Stop the retries", suite: "impatient",
 	},
 	{
 		design: localGuest("python-check-before-release", "python/check_before_release.py", "Repaired"),

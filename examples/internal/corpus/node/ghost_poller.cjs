@@ -15,7 +15,7 @@ const make = (stops, pause) => (m) => {
             if (stops && over) await db.eval(FREE, 1, m.key, id);
             return true;
           }
-          await nap(pause ?? m.lease / 2);
+          await nap(pause ?? Math.min(m.lease / 2, 500));
         }
       };
       const won = await Promise.race(wait === Infinity ? [poll()] : [poll(), nap(wait).then(() => false)]);
