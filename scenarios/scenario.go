@@ -33,6 +33,8 @@ type Scenario struct {
 	// AsDeployed takes away the help that a CI check gives its clients. A holder stops only if its lock tells it to, and
 	// the client libraries keep their defaults.
 	AsDeployed bool
+	// StaggerFailures keeps the connections of a built-in Redis lock from failing in the same instant.
+	StaggerFailures bool
 
 	// Cases, unless it is empty, has each seed draw the workload, the faults and the settings.
 	Cases Cases

@@ -13,10 +13,11 @@ type dialFunc = func(ctx context.Context, network, address string) (net.Conn, er
 //
 // A lock on several servers has requests that fail in the same instant. go-redis retries them after timers of the
 // runtime, which fire in no fixed order outside the instrumented build. So connection n reports a failure n nanoseconds
-// late, and the retries do not race for connections.
+// late, and the retries do not race for connections. The scenario must ask for this, so that a run that was saved
+// without it keeps its trace.
 func (c *client) redisDialer() dialFunc {
 	process := c.process
-	if s := c.run.scenario; !s.AsDeployed || len(s.ServerMachines()) == 1 {
+	if !c.run.scenario.StaggerFailures {
 		return process.Dial
 	}
 	var dials atomic.Int64

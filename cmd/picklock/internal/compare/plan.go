@@ -88,6 +88,9 @@ func (t *table) cellFor(l lock, col *column, maker *cases.Maker) (*cell, error) 
 		return nil, fmt.Errorf("%s: each lock would get cases of its own; remove the key \"cases\"", s.Word())
 	}
 	s.BlackBox, s.AsDeployed = true, true
+	if s.Servers > 1 && !l.entry.Library {
+		s.StaggerFailures = true
+	}
 	if s.Server == scenarios.ZooKeeperMachine && s.SyncLimit == 0 {
 		s.SyncTimeout = cmp.Or(s.SyncTimeout, syncTimeout)
 	}
