@@ -25,12 +25,13 @@ func (l *lines) dodge() bool {
 		move := func(at *plotter.XY) {
 			at.X = l.x.moved(at.X, (float64(i)-(n-1)/2)*min(dodgeStep, l.roomAt(at.X)/n))
 		}
+		dots := slices.Concat(c.line.dots, c.apart.dots)
 		for k := range l.loose.labels {
-			if label := &l.loose.labels[k]; label.color == c.line.line.Color && slices.Contains(c.line.dots, label.at) {
+			if label := &l.loose.labels[k]; label.color == c.line.line.Color && slices.Contains(dots, label.at) {
 				move(&label.at)
 			}
 		}
-		all := append([]plotter.XYs{c.line.dots, c.bounds.dots, c.bars.uncapped}, c.bars.lines...)
+		all := append([]plotter.XYs{c.line.dots, c.apart.dots, c.bounds.dots, c.bars.uncapped}, c.bars.lines...)
 		for _, mark := range c.marks {
 			all = append(all, mark.dots)
 		}

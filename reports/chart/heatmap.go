@@ -37,17 +37,19 @@ type heat struct {
 // KIND-map, then what is counted and the lock, where there are several.
 func (t *SweepTotals) HeatMaps() (all []NamedFigure) {
 	t = t.only(func(c *sweepCell) bool { return !c.Real })
-	whole, err := newSweep(t)
-	if err != nil || strings.Count(whole.first.Besides, "=") != 1 {
+	names, err := newSweep(t, kindNamed(violatedKind))
+	if err != nil || strings.Count(names.first.Besides, "=") != 1 {
 		return nil
 	}
-	for _, h := range whole.heats() {
+	for _, h := range names.heats() {
+		whole, _ := newSweep(t, h.kind) // it has the same runs
 		least, most := math.Inf(1), 0.0 // all locks share one scale
-		for _, value := range whole.only(whole.scaleSetters(h.kind)).measured(h.point) {
+		shown := whole.only(func(c *sweepCell) bool { return !c.setApart })
+		for _, value := range shown.only(whole.scaleSetters(h.kind)).measured(h.point) {
 			least, most = min(least, value), max(most, value)
 		}
 		for _, lock := range t.locks() {
-			s, err := newSweep(t.only(func(c *sweepCell) bool { return c.Lock == lock }))
+			s, err := newSweep(t.only(func(c *sweepCell) bool { return c.Lock == lock }), h.kind)
 			if err != nil || most == 0 || least <= 0 && h.kind.y.logarithmic {
 				continue
 			}
@@ -64,7 +66,7 @@ func (t *SweepTotals) HeatMaps() (all []NamedFigure) {
 
 func (s *sweep) heats() (all []heat) {
 	for _, name := range mappedKinds {
-		k := &sweepKinds[slices.Index(SweepKinds(), name)]
+		k := kindNamed(name)
 		h := heat{kind: k, name: name + "-map", title: s.label(name, k.y.label), point: k.point, text: k.valueText}
 		if name != violatedKind {
 			all = append(all, h)
@@ -133,7 +135,7 @@ func (h heat) draw(s *sweep, scale *colorBar) *Figure {
 	fewer, intervals := 0, false
 	for _, c := range s.cells {
 		e, known := h.point(c)
-		if !known {
+		if !known || c.setApart {
 			continue
 		}
 		row := slices.Index(s.others, c.Besides)
@@ -156,6 +158,10 @@ func (h heat) draw(s *sweep, scale *colorBar) *Figure {
 		f.note += " Ranges are 95 % confidence intervals."
 	}
 	f.note += s.lackOfIntervals(h.kind)
+	if s.some(func(c *sweepCell) bool { return c.setApart }) {
+		const without = " Where only some runs were stuck, the value is that of the others."
+		f.caption, f.note = f.caption+without, f.note+without
+	}
 	if h.kind.name == violatedKind {
 		delete(s.tally.results, checker.Violated)
 	}
@@ -185,7 +191,10 @@ func (h heat) texts(c *sweepCell, e estimate, full int) []placedText {
 			text: fmt.Sprintf("%d of %d", found, e.runs), narrow: fmt.Sprintf("%d/%d", found, e.runs),
 		})
 	}
-	if words := flawWords(h.kind.flawsOf(c)); words != "" { // there is no room for the interval too
+	if c.stuckGroup != nil {
+		words := strings.TrimPrefix(fmt.Sprintf("%s, %d stuck", flawWords(h.kind.flawsOf(c)), c.stuckGroup.Measured), ", ")
+		texts = append(texts, placedText{text: words})
+	} else if words := flawWords(h.kind.flawsOf(c)); words != "" { // there is no room for the interval too
 		texts = append(texts, placedText{text: words})
 	} else if h.kind.quantile > 0 && e.low < e.high {
 		interval := spanWords(h.text(e.low), h.text(e.high))

@@ -69,6 +69,15 @@ func (c *sweepCell) handoffFactors() factors {
 	return c.HandoffFactors
 }
 
+// cacheFactors stores the intervals in the cell and in its groups, since the batches are not saved.
+func (c *sweepCell) cacheFactors() {
+	c.WaitFactors, c.HandoffFactors = c.waitFactors(), c.handoffFactors()
+	if c.Mixed != nil {
+		c.Mixed.Working.cacheFactors()
+		c.Mixed.Stuck.cacheFactors()
+	}
+}
+
 func (c *sweepCell) waitFactor(thousandths int) float64 { return c.waitFactors()[thousandths] }
 
 // sectioned computes a factor. The waits of one run depend on each other, so an interval that counts single waits
@@ -145,7 +154,7 @@ func (s *sweep) lackOfIntervals(k *sweepKind) string {
 	if k.quantile == 0 {
 		return ""
 	}
-	points := s.only(func(c *sweepCell) bool { return !c.Real && c.hasWaits() })
+	points := s.only(func(c *sweepCell) bool { return !c.Real && !c.setApart && c.hasWaits() })
 	switch without := len(points.only(func(c *sweepCell) bool { return c.waitFactor(k.quantile) == 0 }).cells); {
 	case without == 0:
 		return ""

@@ -170,6 +170,8 @@ func SweepKinds() []string {
 	return names
 }
 
+func kindNamed(name string) *sweepKind { return &sweepKinds[slices.Index(SweepKinds(), name)] }
+
 // DrawSweep draws one kind of plot of a sweep: a line for each lock against the quantity that was varied, over all
 // seeds. An error says in one line why these runs do not support it.
 func DrawSweep(kind string, runs []measure.SweepRun) (*Figure, error) {
@@ -190,7 +192,7 @@ func (t *SweepTotals) Draw(kind string) (*Figure, error) {
 		last := slices.MaxFunc(ran.cells, func(a, b *sweepCell) int { return cmp.Compare(a.Number, b.Number) })
 		t = t.only(func(c *sweepCell) bool { return c.Value == last.Value })
 	}
-	s, err := newSweep(t)
+	s, err := newSweep(t, k)
 	if err != nil {
 		return nil, err
 	}
@@ -222,7 +224,7 @@ type sweep struct {
 }
 
 // sweepLine is a lock, or with one lock a value of the further quantities. Its cells are by value, nil where no run
-// finished.
+// finished. Where some runs were stuck and others not, cells has the working ones.
 type sweepLine struct {
 	name        string // in the CSV
 	words       string // in the figure
@@ -236,9 +238,12 @@ func OneLock(runs []measure.SweepRun) bool {
 	return !slices.ContainsFunc(runs, func(r measure.SweepRun) bool { return r.Name() != runs[0].Name() })
 }
 
-func newSweep(t *SweepTotals) (*sweep, error) {
-	measured := t.only(func(c *sweepCell) bool { return c.Measured > 0 })
-	s := &sweep{SweepTotals: measured, tally: t.tally(), full: t.fullRuns()}
+func newSweep(t *SweepTotals, k *sweepKind) (*sweep, error) {
+	s := &sweep{tally: t.tally(), full: t.fullRuns()}
+	if !k.ofViolations { // a share of runs is one of all runs
+		t = t.apart()
+	}
+	s.SweepTotals = t.only(func(c *sweepCell) bool { return c.Measured > 0 })
 	if len(s.cells) == 0 {
 		return nil, errors.New("no run finished, so there is nothing to draw")
 	}
@@ -263,7 +268,7 @@ func newSweep(t *SweepTotals) (*sweep, error) {
 			n := len(s.values)
 			s.lines = append(s.lines, sweepLine{name, words, false, make([]*sweepCell, n), make([]*sweepCell, n), look})
 		}
-		if s.lines[k].ran = s.lines[k].ran || c.ran(); c.Measured == 0 {
+		if s.lines[k].ran = s.lines[k].ran || c.ran(); c.Measured == 0 || c.setApart {
 			continue
 		}
 		cells := s.lines[k].cells
@@ -326,7 +331,7 @@ func (s *sweep) pooledNote() string {
 	note := " Each distribution is pooled over " + quantity.Plural(s.full, "run")
 	for _, line := range s.measuredLines() {
 		if runs := line.cells[0].Measured; runs < s.full {
-			note += fmt.Sprintf(", that of %s over %d", line.words, runs)
+			note += fmt.Sprintf(", that of %s over %d", line.words+line.cells[0].groupWords(), runs)
 		}
 	}
 	return note + "."
@@ -345,9 +350,22 @@ func (s *sweep) onlyValue() string {
 	return s.quantityLabel(s.first.Quantity) + " = " + s.values[0].label()
 }
 
-// measuredLines are those that a plot about one value of the quantity can draw.
-func (s *sweep) measuredLines() []sweepLine {
-	return slices.DeleteFunc(slices.Clone(s.lines), func(line sweepLine) bool { return line.cells[0] == nil })
+// measuredLines are those that a plot about one value of the quantity can draw. Stuck runs that are set apart get a
+// thinner line of their own.
+func (s *sweep) measuredLines() (all []sweepLine) {
+	for _, line := range s.lines {
+		c := line.cells[0]
+		if c == nil {
+			continue
+		}
+		all = append(all, line)
+		if c.stuckGroup != nil {
+			line.name, line.cells = line.name+" (stuck)", []*sweepCell{c.stuckGroup}
+			line.look.Width /= 2
+			all = append(all, line)
+		}
+	}
+	return all
 }
 
 // at begins a plot about one value of the quantity, and returns the values of each line. The words that take

@@ -265,7 +265,11 @@ func (f *Figure) explainRuns(place, having string, full, fewer, missing int) {
 	f.note = quantity.Plural(full, "run") + " per " + place
 	if fewer > 0 {
 		f.caption += ", unless its label gives fewer"
-		f.note += "; labels count the runs with " + cmp.Or(having, "a value")
+		if having == "" {
+			f.note += ", unless a label gives fewer"
+		} else {
+			f.note += "; labels count the runs with " + having
+		}
 	}
 	if missing > 0 {
 		f.caption += "; no run has a value for " + quantity.Plural(missing, place)

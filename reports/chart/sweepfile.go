@@ -25,7 +25,7 @@ type savedSweep struct {
 // Save writes the totals for ReadSweep.
 func (t *SweepTotals) Save(w io.Writer) error {
 	for _, c := range t.cells {
-		c.WaitFactors, c.HandoffFactors = c.waitFactors(), c.handoffFactors()
+		c.cacheFactors()
 	}
 	return json.NewEncoder(w).Encode(savedSweep{sweepFormat, t.cells})
 }
@@ -86,7 +86,7 @@ func (c *sweepCell) plausible() bool {
 			return false
 		}
 	}
-	return true
+	return c.plausibleGroups()
 }
 
 func (f factors) plausible() bool {

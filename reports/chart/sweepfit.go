@@ -32,7 +32,7 @@ func (l *lines) fitVertical(points []point) error {
 			continue
 		}
 		low, high = min(low, p.value), max(high, p.value)
-		if !p.cell.Real {
+		if !p.cell.Real && !p.cell.setApart {
 			from, to := l.bar(p)
 			low, high = min(low, from), max(high, to)
 		}

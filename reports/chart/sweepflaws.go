@@ -56,12 +56,14 @@ func (c *sweepCell) flaws() []*flaw {
 	return slices.DeleteFunc(slices.Clone(flaws), func(f *flaw) bool { return !has[f] })
 }
 
-// flawsOf lists the flaws that the kind marks at a point.
-func (k *sweepKind) flawsOf(c *sweepCell) []*flaw {
+// flawsOf lists the flaws that the kind marks for any of the cells. It skips nil.
+func (k *sweepKind) flawsOf(cells ...*sweepCell) []*flaw {
 	if k.ofViolations {
 		return nil
 	}
-	return c.flaws()
+	return slices.DeleteFunc(slices.Clone(flaws), func(f *flaw) bool {
+		return !slices.ContainsFunc(cells, func(c *sweepCell) bool { return c != nil && slices.Contains(c.flaws(), f) })
+	})
 }
 
 func flawWords(flaws []*flaw) string {
@@ -92,11 +94,16 @@ func (s *sweep) flawWarning(k *sweepKind) string {
 		if len(gaps) == 0 {
 			continue
 		}
-		place := func(g gap) string { return s.placeText(g) + f.properties(g.points) }
+		place := func(g gap) string {
+			return s.placeTextWith(g, func(*sweepCell) string { return "" }) + f.properties(g.points)
+		}
 		sentences = append(sentences, f.lead+": "+listGaps(gaps, place)+".")
 		if f == stuckFlaw && k.showsRate() && flawed.some((*sweepCell).endsAtLastHold) {
 			sentences = append(sentences, "An earlier release measured these rates only up to the last hold, so they can "+
 				"be too high; run the sweep again.")
+		} else if f == stuckFlaw && flawed.some((*sweepCell).mayMixStuckRuns) {
+			sentences = append(sentences, "An earlier release saved these runs together with any that were not stuck; "+
+				"run the sweep again to see them apart.")
 		}
 	}
 	return visible.Line(strings.Join(sentences, " "))

@@ -2,6 +2,7 @@ package chart
 
 import (
 	"bytes"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -111,7 +112,7 @@ func TestMarkedPointsSetNoScale(t *testing.T) {
 }
 
 func TestMarkedBarsEndAtTheAxis(t *testing.T) {
-	totals := totalsOf(append(spoiledSweep(func(*measure.SweepRun) {}), spoiledSweep(violating(0, "lost-wakeup"))...))
+	totals := totalsOf(append(spoiledSweep(func(*measure.SweepRun) {}), spoiledSweep(violating(0, "resource"))...))
 	totals.YScale = Linear
 	f := drawnKind(t, throughputKind, totals)
 	isCut := func(s series) bool { return slices.Contains(s.uncapped, plotter.XY{X: 8, Y: f.y.high}) }
@@ -146,6 +147,113 @@ func TestStoredRatesSayWhereTheyEnd(t *testing.T) {
 		if len(markedAs(f, stuckFlaw)) != 1 || strings.Contains(f.flaws, "last hold") != old ||
 			strings.Contains(f.caption, "last hold") != old {
 			t.Errorf("saved by an earlier release: %v; %s", old, f.Caption())
+		}
+	}
+}
+
+// mixedSweep has three seeds with about 80 grants per second at 8 clients. In a fourth, the lock is stuck there.
+func mixedSweep(stuck func(*measure.SweepRun)) (runs []measure.SweepRun) {
+	for _, grants := range []int{79, 80, 81} {
+		runs = append(runs, spoiledSweep(func(r *measure.SweepRun) { r.Summary.Got = grants })...)
+	}
+	return append(runs, spoiledSweep(stuck)...)
+}
+
+func savedAndRead(t *testing.T, totals *SweepTotals) (*SweepTotals, error) {
+	t.Helper()
+	var saved bytes.Buffer
+	if err := totals.Save(&saved); err != nil {
+		t.Fatal(err)
+	}
+	return ReadSweep(saved.Bytes())
+}
+
+func TestStuckRunsAreNotAveraged(t *testing.T) {
+	stall := func(r *measure.SweepRun) {
+		r.Summary.Got, r.Summary.Window = 4, &measure.Window{Cut: measure.CutByStall}
+	}
+	for name, stuck := range map[string]func(*measure.SweepRun){"violation": violating(4, "lost-wakeup"), "stall": stall} {
+		fresh := totalsOf(mixedSweep(stuck))
+		read, err := savedAndRead(t, fresh)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, totals := range []*SweepTotals{fresh, read} {
+			totals.YScale = Linear
+			f := drawnKind(t, throughputKind, totals)
+			for column, want := range map[string][]string{
+				"figure": {"", "stuck"}, "grants_per_s": {"80.000000", "4.000000"}, "runs": {"3", "1"},
+			} {
+				if got := lastOf(f.rows, column, 2); !slices.Equal(got, want) {
+					t.Errorf("%s: %s is %q, want %q", name, column, got, want)
+				}
+			}
+			line, apart := f.series[2].lines[0], markedAs(f, stuckFlaw)
+			if line[len(line)-1].Y != 80 || len(apart) != 1 || apart[0].Y != 4 || f.y.high > 90 {
+				t.Errorf("%s: the line is %v, the marks are at %v, and the axis ends at %v", name, line, apart, f.y.high)
+			}
+			summary := totals.summary()
+			got := slices.Concat(lastOf(summary, "grants_per_s", 1), lastOf(summary, "stuck_runs", 2))
+			if want := []string{"61.00", "0", "1"}; !slices.Equal(got, want) {
+				t.Errorf("%s: the summary has %q, want %q", name, got, want)
+			}
+			heats := totals.HeatMaps()
+			heat := heats[slices.IndexFunc(heats, func(f NamedFigure) bool { return f.Name == "throughput-map spoiled" })]
+			if texts := heat.series[2].texts; texts[0].text != "80" || texts[1].text != "1 stuck" {
+				t.Errorf("%s: the map's cell has %v", name, texts)
+			}
+			var table strings.Builder
+			totals.WriteText(&table)
+			if !regexp.MustCompile(`\n  8 +3 +80\.00 .*\n  8 stuck +1 +4\.00`).MatchString(table.String()) {
+				t.Errorf("%s: the table is\n%s", name, &table)
+			}
+		}
+	}
+}
+
+func lastOf(rows [][]string, name string, n int) []string {
+	cells := column(rows, name)
+	return cells[len(cells)-n:]
+}
+
+func TestShareOfViolationsCountsStuckRuns(t *testing.T) {
+	f := drawnKind(t, violatedKind, totalsOf(mixedSweep(violating(4, "lost-wakeup"))))
+	if got := lastOf(f.rows, "share_of_runs", 1)[0]; got != "0.250000" {
+		t.Errorf("the share is %s, want one of four", got)
+	}
+}
+
+func TestStuckRunsWithoutAValueKeepTheirMark(t *testing.T) {
+	stall := func(r *measure.SweepRun) { r.Summary.Window = &measure.Window{Cut: measure.CutByStall} }
+	if f := drawnKind(t, "wait", totalsOf(mixedSweep(stall))); len(markedAs(f, stuckFlaw)) != 1 {
+		t.Errorf("the point of the working runs has the marks %v", markedAs(f, stuckFlaw))
+	}
+	f := drawnKind(t, "wait", totalsOf(spoiledSweep(stall)))
+	if want := "spoiled (no value at 8: stuck)"; !slices.Contains(drawnTexts(f), want) {
+		t.Errorf("the legend lacks %q: %q", want, drawnTexts(f))
+	}
+}
+
+func TestStoredMeansSayThatTheyMayIncludeStuckRuns(t *testing.T) {
+	totals := totalsOf(mixedSweep(violating(4, "lost-wakeup")))
+	mixed := totals.cells[len(totals.cells)-1]
+	mixed.Mixed, mixed.StuckRuns = nil, 0
+	f := drawnKind(t, throughputKind, totals)
+	if !strings.Contains(f.flaws, "earlier release") || lastOf(totals.summary(), "stuck_runs", 1)[0] != "" {
+		t.Errorf("the warning is %q, and the summary %q", f.flaws, totals.summary())
+	}
+}
+
+func TestDamagedGroupsAreRefused(t *testing.T) {
+	for name, damage := range map[string]func(*sweepCell){
+		"no group":    func(c *sweepCell) { c.Mixed.Stuck.Measured = 0 },
+		"other count": func(c *sweepCell) { c.StuckRuns = 2 },
+		"other value": func(c *sweepCell) { c.Mixed.Working.Number = 9 },
+	} {
+		totals := totalsOf(mixedSweep(violating(4, "lost-wakeup")))
+		damage(totals.cells[len(totals.cells)-1])
+		if _, err := savedAndRead(t, totals); err == nil {
+			t.Errorf("%s: it is read", name)
 		}
 	}
 }

@@ -49,6 +49,7 @@ type lines struct {
 // drawnLine is a line with its error bars.
 type drawnLine struct {
 	line, bars, bounds series
+	apart              series // the dots of stuck runs, which the line does not join
 	points             []point
 	shape              polygon
 	marks              []series // of flaws
@@ -61,6 +62,8 @@ type point struct {
 	x     float64
 	cell  *sweepCell
 	label string
+	// flaws are marked at the point.
+	flaws []*flaw
 }
 
 // newLines begins a chart with the kind's vertical axis.
@@ -105,10 +108,25 @@ func (l *lines) points(line sweepLine, places []float64, of func(*sweepCell) (es
 		if c == nil {
 			continue
 		}
-		if e, known := of(c); known {
-			if all = append(all, point{estimate: e, x: places[i%len(places)], cell: c}); !c.Real {
-				l.missing--
+		before := len(all)
+		for _, group := range []*sweepCell{c, c.stuckGroup} {
+			if group == nil {
+				continue
 			}
+			if e, known := of(group); known {
+				all = append(all, point{estimate: e, x: places[i%len(places)], cell: group})
+			}
+		}
+		switch added := all[before:]; len(added) {
+		case 0:
+			continue
+		case 1: // it also has the marks of a group without a value
+			added[0].flaws = l.kind.flawsOf(c, c.stuckGroup)
+		default:
+			added[0].flaws, added[1].flaws = l.kind.flawsOf(c), l.kind.flawsOf(c.stuckGroup)
+		}
+		if !c.Real {
+			l.missing--
 		}
 	}
 	return all
@@ -124,6 +142,9 @@ func (l *lines) tabulate(name, what string, points []point) {
 func (p point) row(name, what string, values ...float64) []string {
 	if p.cell.Real {
 		what += " real"
+	}
+	if p.cell.setApart {
+		what += " stuck"
 	}
 	if p.atLeast {
 		what += " lower bound"
@@ -144,7 +165,7 @@ func (l *lines) add(i int, look draw.LineStyle, name string, points []point) {
 	for k := range l.curves {
 		if len(points) > 0 && slices.EqualFunc(l.curves[k].points, points, func(a, b point) bool {
 			return a.x == b.x && a.estimate == b.estimate && a.cell.Real == b.cell.Real &&
-				slices.Equal(l.kind.flawsOf(a.cell), l.kind.flawsOf(b.cell))
+				a.cell.setApart == b.cell.setApart && slices.Equal(a.flaws, b.flaws)
 		}) {
 			l.curves[k].line.name += " = " + name
 			return
@@ -155,6 +176,7 @@ func (l *lines) add(i int, look draw.LineStyle, name string, points []point) {
 		line:   series{name: name, line: look, dot: glyph(look.Color, 2.75, shape)},
 		bars:   series{line: draw.LineStyle{Color: look.Color, Width: 0.75}, caps: 1.5},
 		bounds: series{dot: glyph(look.Color, atLeastMark.dot.Radius, arrow{})},
+		apart:  series{dot: glyph(look.Color, 2.75, shape)},
 		points: points, shape: shape,
 	})
 }
@@ -166,7 +188,7 @@ func (l *lines) drawPoints(c *drawnLine) {
 	for i, p := range c.points {
 		at, value := l.place(p)
 		label := looseLabel{at: at, color: color}
-		for _, f := range l.kind.flawsOf(p.cell) {
+		for _, f := range p.flaws {
 			c.marks = append(c.marks, series{name: f.legend, dot: f.mark, dots: plotter.XYs{at}})
 			label.clearance = 4
 		}
@@ -179,8 +201,12 @@ func (l *lines) drawPoints(c *drawnLine) {
 			l.loose.marks = append(l.loose.marks, p.realMark(at, glyph(color, markRadius, hollow)))
 			label.text = p.cell.mark()
 		} else {
-			c.line.dots = append(c.line.dots, at)
-			if value == "" {
+			if p.cell.setApart {
+				c.apart.dots = append(c.apart.dots, at)
+			} else {
+				c.line.dots = append(c.line.dots, at)
+			}
+			if value == "" && !p.cell.setApart {
 				l.addBar(&c.bars, p)
 			}
 			if p.atLeast {
@@ -189,13 +215,18 @@ func (l *lines) drawPoints(c *drawnLine) {
 			if p.runs < l.full {
 				l.fewer++
 			}
-			label.text, label.rank = l.labelOf(p, i == 0 || i == len(c.points)-1 || c.points[i+1].cell.Real)
+			label.text, label.rank = l.labelOf(p, endsLine(c.points, i))
 		}
 		if label.text != "" {
 			l.loose.labels = append(l.loose.labels, label)
 		}
 	}
 	c.line.lines = []plotter.XYs{c.line.dots}
+}
+
+// endsLine reports whether a point is the first or the last one that its line joins.
+func endsLine(points []point, i int) bool {
+	return i == 0 || !slices.ContainsFunc(points[i+1:], func(p point) bool { return !p.cell.Real && !p.cell.setApart })
 }
 
 // labelOf words the label of a simulated point.
@@ -231,9 +262,20 @@ func (l *lines) addBar(bars *series, p point) {
 	l.bars++
 }
 
-// legendName says why a line has no points.
+// legendName says why a line has no points, and names the flaws that have no point to mark.
 func (l *lines) legendName(line sweepLine, name string, points []point) string {
+	var values []string
+	var unmarked []*sweepCell
+	for _, c := range line.cells {
+		drawn := func(p point) bool { return p.cell == c || p.cell == c.stuckGroup }
+		if c != nil && len(l.kind.flawsOf(c, c.stuckGroup)) > 0 && !slices.ContainsFunc(points, drawn) {
+			values, unmarked = append(values, sweepValue{text: c.Value}.label()), append(unmarked, c, c.stuckGroup)
+		}
+	}
 	switch {
+	case len(values) > 0:
+		return fmt.Sprintf("%s (no value at %s: %s)", name, strings.Join(values, ", "),
+			flawWords(l.kind.flawsOf(unmarked...)))
 	case len(points) > 0:
 		return name
 	case !line.ran:
@@ -273,6 +315,9 @@ func (l *lines) fitted() (*Figure, error) {
 		if len(c.bounds.dots) > 0 {
 			l.series = append(l.series, c.bounds)
 		}
+		if len(c.apart.dots) > 0 {
+			l.series = append(l.series, c.apart)
+		}
 		l.series = append(l.series, c.marks...)
 	}
 	l.loose.around = l.series
@@ -300,6 +345,9 @@ func (l *lines) explain(dodged bool) {
 		both += edgeNote
 	} else if l.cut > 0 {
 		both += cutNote
+	}
+	if slices.ContainsFunc(l.curves, func(c drawnLine) bool { return len(c.apart.dots) > 0 }) {
+		both += apartNote
 	}
 	if l.beyond > 0 {
 		both += beyondNote
@@ -340,7 +388,7 @@ func medianWait(s *sweep, k *sweepKind) (*Figure, error) {
 	if err != nil {
 		return nil, err
 	}
-	table, tail := &lines{Figure: f}, &sweepKind{quantile: 990}
+	table, tail := &lines{Figure: f, kind: k}, &sweepKind{quantile: 990}
 	for _, line := range s.lines {
 		table.tabulate(line.name, "p99", table.points(line, ordinals(len(s.values)), tail.point))
 	}
@@ -358,7 +406,7 @@ func againstThroughput(s *sweep, k *sweepKind) (*Figure, error) {
 			p := &points[j]
 			across := p.cell.Figures[throughputKind]
 			p.x, p.runs, p.label = across.Mean, min(p.runs, across.N), sweepValue{text: p.cell.Value}.label()
-			if len(s.lines) > 2 && j > 0 && j < len(points)-1 && !points[j+1].cell.Real {
+			if len(s.lines) > 2 && !endsLine(points, j) && !p.cell.setApart {
 				p.label = "" // among many lines, only the ends have room
 			}
 			if l.setsScale(p.cell) {

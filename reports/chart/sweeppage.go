@@ -62,7 +62,7 @@ func (t *SweepTotals) WritePage(w io.Writer, figures []NamedFigure) error {
 		Figures      []pageFigure
 	}{
 		Title: fmt.Sprintf("Sweep of %s over %s", first.Scenario, t.quantityLabel(first.Quantity)),
-		About: t.conditions() + " " + t.tally().String(), Theme: template.CSS(theme.CSS), Key: t.key(t.shownColumns()),
+		About: t.conditions() + " " + t.tally().String(), Theme: template.CSS(theme.CSS), Key: t.printed().key(t.printed().shownColumns()),
 		Warning: t.Incomplete(),
 	}
 	var err error
@@ -84,8 +84,9 @@ func (t *SweepTotals) WritePage(w io.Writer, figures []NamedFigure) error {
 
 // comparison is the printed table, sorted so that the locks at one value stand together.
 func (t *SweepTotals) comparison() (pageTable, error) {
-	columns, besides := t.shownColumns(), t.distinct(func(c *sweepCell) string { return c.Besides })
-	cells := slices.SortedStableFunc(slices.Values(t.cells), func(a, b *sweepCell) int {
+	printed := t.printed()
+	columns, besides := printed.shownColumns(), t.distinct(func(c *sweepCell) string { return c.Besides })
+	cells := slices.SortedStableFunc(slices.Values(printed.cells), func(a, b *sweepCell) int {
 		return cmp.Or(slices.Index(besides, a.Besides)-slices.Index(besides, b.Besides), cmp.Compare(a.Number, b.Number))
 	})
 	rows := [][]string{{"LOCK"}}

@@ -121,7 +121,7 @@ const (
 // Incomplete says which runs of the sweep were not made, failed, have an unknown result or were too short for a
 // measure; "" if there are none.
 func (t *SweepTotals) Incomplete() string {
-	return strings.TrimSpace(t.missingRuns() + " " + cmp.Or(t.whole, t).shortWindows(windowChecks...))
+	return strings.TrimSpace(t.missingRuns() + " " + cmp.Or(t.whole, t).apart().shortWindows(windowChecks...))
 }
 
 func (t *SweepTotals) missingRuns() string {
@@ -178,6 +178,11 @@ func (t *SweepTotals) lockText(g gap) string {
 
 // placeText names the lock and the points of a gap.
 func (t *SweepTotals) placeText(g gap) string {
+	return t.placeTextWith(g, (*sweepCell).groupWords)
+}
+
+// placeTextWith is placeText with a suffix for each value.
+func (t *SweepTotals) placeTextWith(g gap, suffix func(*sweepCell) string) string {
 	lock := t.lockText(g)
 	if len(g.points) > mostNamedPoints {
 		return fmt.Sprintf("%s at %d points", lock, len(g.points))
@@ -188,7 +193,7 @@ func (t *SweepTotals) placeText(g gap) string {
 		if c.Besides != "" {
 			value += " with " + t.besidesWords(c.Besides)
 		}
-		values = append(values, value)
+		values = append(values, value+suffix(c))
 	}
 	return fmt.Sprintf("%s at %s = %s", lock, t.quantityLabel(g.points[0].Quantity),
 		quantity.List(slices.Compact(values)))

@@ -29,7 +29,7 @@ type textColumn struct {
 
 func (t *SweepTotals) textColumns() []textColumn {
 	first := t.cells[0]
-	value := textColumn{"  " + strings.ToUpper(first.Quantity), "", func(c *sweepCell) string { return "  " + c.Value }}
+	value := textColumn{"  " + strings.ToUpper(first.Quantity), "", (*sweepCell).valueText}
 	if strings.Contains(first.Quantity, "?") {
 		value.header, value.key = "  VALUE", "the ? in: "+visible.Line(first.Quantity)
 	}
@@ -55,6 +55,13 @@ func (t *SweepTotals) textColumns() []textColumn {
 		{"FOUND", t.foundKey(), func(c *sweepCell) string { return c.foundText(c.Found) }},
 		{"UNDECIDED", "", (*sweepCell).undecided},
 	}...)
+}
+
+func (c *sweepCell) valueText() string {
+	if c.setApart {
+		return "  " + c.Value + " stuck"
+	}
+	return "  " + c.Value
 }
 
 func (c *sweepCell) runsText() string {
@@ -121,6 +128,7 @@ func (t *SweepTotals) WriteText(out io.Writer) (failed *measure.SweepRun) {
 	if len(t.cells) == 0 {
 		return nil
 	}
+	failed, t = t.failed, t.printed()
 	columns := t.shownColumns()
 	var header []string
 	var rows [][]string
@@ -141,7 +149,15 @@ func (t *SweepTotals) WriteText(out io.Writer) (failed *measure.SweepRun) {
 	fmt.Fprintln(out)
 	table.Text(out, nil, t.key(columns))
 	table.Wrap(out, "", "", visible.Line(t.conditions()))
-	return t.failed
+	return failed
+}
+
+// printed has the rows of the table. A table of several findings has only counts of runs, which need no groups.
+func (t *SweepTotals) printed() *SweepTotals {
+	if len(t.cells[0].finds()) > 1 {
+		return t
+	}
+	return t.apart()
 }
 
 func (c *sweepCell) heading() string {
@@ -157,7 +173,7 @@ func (c *sweepCell) heading() string {
 // foundKey names what was found, and warns if there are too few seeds to estimate a share.
 func (t *SweepTotals) foundKey() string {
 	key, widest, shown := "runs "+countedRuns(t.cells[0].Find), 0.0, map[string]int{}
-	for _, c := range t.cells {
+	for _, c := range cmp.Or(t.whole, t).cells {
 		if c.Found > 0 {
 			low, high := wilson(c.Found, c.decided())
 			widest = max(widest, high-low)
@@ -181,7 +197,7 @@ func (t *SweepTotals) summary() [][]string {
 		"implementation", "varied", "runs", "grants_per_s", "wait_p50_s", "wait_p99_s", "requests_per_grant",
 		"jain_fairness", "found", "unknown", "failed", "waits", "unfinished", "lower_bounds", "utilization", "server",
 		"grants_per_s_runs", "requests_per_grant_runs", "jain_fairness_runs", "longest_overlap_s", "most_holders",
-		"overlap_runs", "planned_runs", "too_short_for",
+		"overlap_runs", "planned_runs", "too_short_for", "stuck_runs",
 	}}
 	for _, c := range t.only(func(c *sweepCell) bool { return c.ran() || c.Planned > 0 }).cells {
 		var waits, bounds []string
@@ -193,7 +209,10 @@ func (t *SweepTotals) summary() [][]string {
 				bounds = append(bounds, fmt.Sprint("p", thousandths/10))
 			}
 		}
-		busy, planned := "", ""
+		busy, planned, stuck := "", "", ""
+		if n, known := c.stuckCount(); known {
+			stuck = strconv.Itoa(n)
+		}
 		if c.Planned > 0 {
 			planned = strconv.Itoa(c.Planned)
 		}
@@ -208,7 +227,7 @@ func (t *SweepTotals) summary() [][]string {
 			strconv.Itoa(c.Runs - c.Measured), strconv.Itoa(c.Waits.n + c.Unfinished.n), strconv.Itoa(c.Unfinished.n),
 			strings.Join(bounds, " "), busy, serverText(c.Profile, c.Real, c.Saturated),
 			runs(throughputKind), runs(requestsKind), runs(jainKind), c.mean(overlapKind, 6), c.mean(holdersKind, 2),
-			runs(overlapKind), planned, c.failedChecks(),
+			runs(overlapKind), planned, c.failedChecks(), stuck,
 		})
 	}
 	return rows

@@ -88,6 +88,15 @@ type sweepCell struct {
 	HandoffFactors factors `json:"handoff_factors,omitempty"`
 
 	waitBatches, handoffBatches batches
+
+	// StuckRuns counts the runs in which the lock was stuck; see stuckCount.
+	StuckRuns int `json:"stuck_runs,omitzero"`
+	// Mixed is set if some runs were stuck and others were not.
+	Mixed  *cellGroups `json:"mixed,omitempty"`
+	groups cellGroups
+	// These are set by apart: setApart on the stuck group of a mixed cell, and stuckGroup on its working group.
+	setApart   bool
+	stuckGroup *sweepCell
 }
 
 func (c *sweepCell) varied() string {
@@ -128,28 +137,42 @@ func (t *SweepTotals) cellOf(r *measure.SweepRun) *sweepCell {
 			return c
 		}
 	}
-	c := &sweepCell{
+	c := newCell(r)
+	t.cells = append(t.cells, c)
+	return c
+}
+
+func newCell(r *measure.SweepRun) *sweepCell {
+	return &sweepCell{
 		Scenario: r.Scenario, Lock: r.Name(), Quantity: r.Quantity, Value: r.Value, Number: r.Number, Besides: r.Besides,
 		Find: r.Find, Profile: r.Profile, Timing: fmt.Sprint(r.Lease, r.LatencyLow, r.LatencyHigh), Clients: r.Clients,
 		Real: r.Real, Results: map[checker.Result]int{}, Shown: map[string]int{}, FoundBy: map[string]int{},
 		Seeds: seedSet{}, Figures: map[string]spread{},
 		BusyProfile: r.BusyProfile, RoundTrip: r.RoundTrip, Workload: r.Workload, SpansWaits: true,
 	}
-	t.cells = append(t.cells, c)
-	return c
 }
 
 func (t *SweepTotals) count(r *measure.SweepRun) {
-	c, m := t.cellOf(r), r.Summary
+	c := t.cellOf(r)
+	c.add(r)
+	if r.Summary != nil {
+		c.addToGroup(r)
+	} else if t.failed == nil {
+		t.failed = r
+	}
+}
+
+func (c *sweepCell) add(r *measure.SweepRun) {
+	m := r.Summary
 	c.Runs++
 	c.Seeds.add(r.Seed, r.Seed)
 	if m == nil {
-		if t.failed == nil {
-			t.failed = r
-		}
 		return
 	}
 	c.Measured++
+	if wasStuck(r) {
+		c.StuckRuns++
+	}
 	c.Results[r.Result]++
 	if r.Found() {
 		c.Found++
