@@ -85,7 +85,6 @@ func (l *link) client(maxRetries int) *redis.Client {
 
 func (l *link) clientWith(o redis.Options) *redis.Client {
 	o.Addr, o.PoolSize, o.Protocol, o.DisableIdentity = "127.0.0.1:1", cmp.Or(o.PoolSize, 1000), 2, true
-	o.PipelinePoolSize = -1 // as the guide advises for go-redis 9.24
 	if o.Dialer == nil {
 		o.Dialer = l.dial
 	}

@@ -79,7 +79,7 @@ func WithoutReentry() Option { return func(c *config) { c.options.NoReentry = tr
 //
 // A renewal that fails or gets no reply is repeated over a new connection, with the dialer and credentials of client
 // but without its hooks. That needs a *redis.Client or a *redis.ClusterClient, or a type that embeds one. Behind
-// Sentinel it is done only while all connections of the pool are in use.
+// Sentinel it is done only while all connections of the pool are in use or being dialed.
 func New(client redis.UniversalClient, options ...Option) (*Locker, error) {
 	var c config
 	c.Config = backend.Config{Lease: defaultLease, Prefix: defaultPrefix, Process: locker.Process(), Pool: client}

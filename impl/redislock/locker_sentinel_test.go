@@ -41,7 +41,7 @@ func TestClientKeepsItsSentinelThroughAnOutage(t *testing.T) {
 	var dials atomic.Int32
 	client := redis.NewFailoverClient(&redis.FailoverOptions{
 		SentinelAddrs: servers.Addrs, MasterName: realserver.PrimaryName,
-		PoolSize: 60, ReadTimeout: time.Second, MaxRetries: -1, PipelinePoolSize: -1,
+		PoolSize: 60, ReadTimeout: time.Second, MaxRetries: -1,
 		Dialer: func(ctx context.Context, network, address string) (net.Conn, error) {
 			dials.Add(1)
 			return machine.Dial(ctx, network, address)
@@ -105,4 +105,18 @@ func TestHoldSurvivesASilentSentinel(t *testing.T) {
 			succeed(t, context.Cause(hold.Context()), hold.Release(t.Context()))
 		})
 	}
+}
+
+// The primary is healthy and the pool has idle connections to it, so a renewal needs no Sentinel.
+func TestHoldNeedsNoSentinelBesideIdleConnections(t *testing.T) {
+	long.ForChange(t)
+	t.Parallel()
+	servers := realserver.NewNetwork(t).Sentinel(time.Minute)
+	client := connect(t, redis.UniversalOptions{Addrs: servers.Addrs, MasterName: realserver.PrimaryName, PoolSize: 5})
+	fillPool(t, client.(*redis.Client))
+	for _, sentinel := range servers.Sentinels {
+		sentinel.Pause()
+		defer sentinel.Kill()
+	}
+	awaitRenewal(t, troubledHold(t, client, "leader"))
 }

@@ -3,6 +3,7 @@ package redislock_test
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"testing"
 	"time"
 
@@ -31,6 +32,38 @@ func runSoon(ctx context.Context, locks *redislock.Locker, work func(context.Con
 	}
 	defer func() { err = errors.Join(err, hold.Release(ctx)) }()
 	return work(hold.Context(), hold.Token())
+}
+
+func lead(ctx context.Context, locks *redislock.Locker, work func(context.Context, int64) error) error {
+	for {
+		elected := false
+		err := locks.Do(ctx, "leader", func(ctx context.Context, token int64) error {
+			elected = true
+			return work(ctx, token)
+		})
+		if ctx.Err() != nil || errors.Is(err, redislock.ErrClosed) {
+			return nil
+		}
+		if !elected {
+			return err // Do has not retried, so the error will last
+		}
+		slog.Warn("no longer the leader", "error", err)
+		select {
+		case <-time.After(time.Second): // work that fails at once must not spin
+		case <-ctx.Done():
+		}
+	}
+}
+
+func serve(ctx context.Context, options *redis.Options, work func(context.Context, int64) error) error {
+	client := redis.NewClient(options)
+	defer client.Close() // 3. Nothing needs the client any more.
+	locks, err := redislock.New(client)
+	if err != nil {
+		return err
+	}
+	defer locks.Close()           // 2. Releases that are being retried get up to 2 s.
+	return lead(ctx, locks, work) // 1. ctx ends, the work returns, and Do releases the lock.
 }
 
 func TestProductionExample(t *testing.T) {

@@ -7,5 +7,5 @@
 // grant (claim.go), a handoff (waiter.go) and a renewal (renewals.go).
 //
 // The remaining files keep the lock available. requests.go and admission.go bound the use of the application's pool.
-// pipeline.go and spare.go get a renewal to the primary. A Locker never runs mutants.go.
+// pipeline.go, mainpool.go and spare.go get a renewal to the primary. A Locker never runs mutants.go.
 package backend

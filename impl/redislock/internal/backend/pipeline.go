@@ -105,10 +105,25 @@ func newPipelines(b *Backend) *pipelines {
 // batch is the commands for one server.
 type batch struct {
 	server   *redis.Options
-	client   interface{ Pipeline() redis.Pipeliner }
+	client   pipeliner
 	spare    bool // the connection is not one of the client
 	asking   bool // the server is importing their slots
 	commands []keyCommand
+}
+
+// queue adds the commands to a pipeline, and returns where their replies will be.
+func (b *batch) queue(ctx context.Context, pipeline redis.Pipeliner) []*redis.Cmd {
+	queued := make([]*redis.Cmd, len(b.commands))
+	for i, c := range b.commands {
+		if b.asking {
+			pipeline.Do(ctx, "ASKING")
+		}
+		if b.spare {
+			c.script = sparePrelude + c.script
+		}
+		queued[i] = pipeline.Do(ctx, c.args()...)
+	}
+	return queued
 }
 
 func (p *pipelines) send(ctx context.Context, commands []keyCommand, replicas int) {
@@ -181,25 +196,20 @@ func (p *pipelines) byPrimary(ctx context.Context, commands []keyCommand) (batch
 
 // exec sends a batch as one pipeline, and follows a Cluster's redirections.
 func (p *pipelines) exec(ctx context.Context, b *batch, replicas, redirections int) {
-	pipeline, sent := b.client.Pipeline(), make([]*redis.Cmd, len(b.commands))
-	for i, c := range b.commands {
-		if b.asking {
-			pipeline.Do(ctx, "ASKING")
-		}
-		if b.spare {
-			c.script = sparePrelude + c.script
-		}
-		sent[i] = pipeline.Do(ctx, c.args()...)
-	}
 	waitTime := p.waitTime
 	if !b.spare && b.server.ReadTimeout > 0 { // WAIT must reply before the client gives up the connection
 		waitTime = max(min(waitTime, b.server.ReadTimeout/2), time.Millisecond)
 	}
+	var sent []*redis.Cmd
 	var wait *redis.Cmd
-	if replicas > 0 {
-		wait = pipeline.Do(ctx, "WAIT", replicas, waitTime.Milliseconds())
-	}
-	_, failure := pipeline.Exec(ctx)
+	failure := runOnMainPool(ctx, b.client, func(pipeline redis.Pipeliner) error {
+		sent = b.queue(ctx, pipeline)
+		if replicas > 0 {
+			wait = pipeline.Do(ctx, "WAIT", replicas, waitTime.Milliseconds())
+		}
+		_, err := pipeline.Exec(ctx)
+		return err
+	})
 	unreplicated := checkReplicas(wait, replicas, waitTime, failure)
 	var next []*batch
 	for i, c := range b.commands {

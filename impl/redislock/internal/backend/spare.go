@@ -71,7 +71,8 @@ func (p *pipelines) mayDial(server *redis.Options) bool {
 	}
 	pool := client.PoolStats()
 	size := min(server.PoolSize, cmp.Or(server.MaxActiveConns, server.PoolSize))
-	return pool.IdleConns == 0 && int(pool.TotalConns) >= size
+	// A request whose dial hangs has taken a place in the pool, but is no connection yet.
+	return pool.IdleConns == 0 && int(pool.TotalConns+pool.PendingRequests) >= size
 }
 
 // dial sends a batch over a connection of its own, with the application's dialer and credentials.
@@ -116,6 +117,10 @@ func spareOptions(o *redis.Options, dial dialer, dialTimeout, readTimeout time.D
 
 		DialTimeout: dialTimeout, ReadTimeout: readTimeout, DialerRetries: 1, MaxRetries: -1,
 		PoolSize:        2, // after as many failed dials as it has places, a pool goes on dialling by itself
-		DisableIdentity: true, MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
+		DisableIdentity: true,
+		// Without an endpoint type, go-redis 9.22 would first look up Addr in the DNS.
+		MaintNotificationsConfig: &maintnotifications.Config{
+			Mode: maintnotifications.ModeDisabled, EndpointType: maintnotifications.EndpointTypeNone,
+		},
 	}
 }
