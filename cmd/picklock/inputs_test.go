@@ -226,6 +226,7 @@ func TestStoredVerdictsAreReadWhole(t *testing.T) {
 		"821d2c2b/compare/assumed-deadline", "821d2c2b/compare/redial", "821d2c2b/compare/stale",
 		"ca5355ba/run", "ca5355ba/run/shrunk",
 		"ca5355ba/compare/failover", "ca5355ba/compare/refused", "ca5355ba/compare/resent",
+		"51a622b8/run", "51a622b8/run/shrunk", "51a622b8/compare/outage", "51a622b8/compare/staggered",
 	} {
 		run, err := reports.ReadRun(filepath.Join("testdata", "stored", dir))
 		if err != nil {
