@@ -26,8 +26,16 @@ func (w *World) leaveMemory() {
 	defer w.mutex.Unlock()
 	m := w.memory
 	w.memory = memory{}
-	clear(m.queue.heap)
-	clear(m.outbox)
-	m.queue.heap, m.outbox = m.queue.heap[:0], m.outbox[:0]
+	m.forgetWorld()
 	memories.Put(&m)
+}
+
+// forgetWorld also clears the slices beyond their length. A message that was taken from the free list and never came
+// back would stay there, and keep its whole world alive.
+func (m *memory) forgetWorld() {
+	clear(m.queue.heap[:cap(m.queue.heap)])
+	clear(m.outbox[:cap(m.outbox)])
+	clear(m.spare[:cap(m.spare)])
+	clear(m.free[len(m.free):cap(m.free)])
+	m.queue.heap, m.outbox = m.queue.heap[:0], m.outbox[:0]
 }
