@@ -14,6 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/internal/model"
 	"github.com/picklock-dev/picklock/checker/linearizability"
+	"github.com/picklock-dev/picklock/internal/base/porcupinepage"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
@@ -223,5 +224,5 @@ func (m Model) WritePage(w io.Writer, tl *Timeline, options Options, lock string
 	if err := porcupine.Visualize(spec.ToModel(), info, &drawn); err != nil {
 		return false, err
 	}
-	return complete, steady(w, drawn.Bytes())
+	return complete, porcupinepage.Write(w, drawn.Bytes())
 }

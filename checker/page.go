@@ -3,17 +3,15 @@ package checker
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
 	"math"
-	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/anishathalye/porcupine"
 
 	"github.com/picklock-dev/picklock/checker/linearizability"
+	"github.com/picklock-dev/picklock/internal/base/porcupinepage"
 )
 
 // WritePage writes Porcupine's interactive page of the first answer of a lock that fits no order, as HTML: who called
@@ -44,7 +42,7 @@ func WritePage(w io.Writer, tl *Timeline, options Options, lock string) (written
 	if err := porcupine.Visualize(model, info, &drawn); err != nil {
 		return false, err
 	}
-	return true, steady(w, drawn.Bytes())
+	return true, porcupinepage.Write(w, drawn.Bytes())
 }
 
 // drawHolds writes the page of the hold model.
@@ -70,7 +68,7 @@ func (tl *Timeline) drawHolds(w io.Writer, log *lockLog) error {
 	if err := porcupine.Visualize(model, info, &drawn); err != nil {
 		return err
 	}
-	return steady(w, drawn.Bytes())
+	return porcupinepage.Write(w, drawn.Bytes())
 }
 
 // describe renders a step in lock words.
@@ -86,70 +84,4 @@ func (tl *Timeline) describe(x *linearizability.Step) string {
 		words = tl.operations[x.ID].f() + " ?"
 	}
 	return tl.name(int(x.Client)) + ": " + words
-}
-
-// searchData is what a page of Porcupine's shows, as far as its order matters here. The rest goes through as it is.
-type searchData struct {
-	Partitions  []searchPartition
-	Annotations json.RawMessage
-}
-
-type searchPartition struct {
-	History               json.RawMessage
-	PartialLinearizations [][]searchStep
-	// Largest has for each operation the place of the longest order that holds it.
-	Largest map[string]int
-}
-
-type searchStep struct {
-	Index            int
-	StateDescription string
-}
-
-// sort puts the orders into one order, and picks the first of the longest for each operation.
-func (p *searchPartition) sort() {
-	slices.SortFunc(p.PartialLinearizations, func(a, b []searchStep) int {
-		return slices.CompareFunc(a, b, func(x, y searchStep) int { return x.Index - y.Index })
-	})
-	longest := make(map[string]int, len(p.Largest))
-	for place, order := range p.PartialLinearizations {
-		for _, step := range order {
-			operation := strconv.Itoa(step.Index)
-			best, known := longest[operation]
-			if !known || len(order) > len(p.PartialLinearizations[best]) {
-				longest[operation] = place
-			}
-		}
-	}
-	p.Largest = longest
-}
-
-// steady writes a page of Porcupine's with its orders in one order: they come from a map there, so that two pages of
-// one search differ.
-func steady(w io.Writer, page []byte) error {
-	const before = "const data = "
-	from := bytes.Index(page, []byte(before))
-	if from < 0 {
-		return fmt.Errorf("page: it has no %q", before)
-	}
-	from += len(before)
-	decoder := json.NewDecoder(bytes.NewReader(page[from:]))
-	var data searchData
-	if err := decoder.Decode(&data); err != nil {
-		return fmt.Errorf("page: its data cannot be read: %w", err)
-	}
-	for i := range data.Partitions {
-		data.Partitions[i].sort()
-	}
-	text, err := json.Marshal(data)
-	if err != nil {
-		return err
-	}
-	rest := page[from+int(decoder.InputOffset()):]
-	for _, part := range [][]byte{page[:from], text, rest} {
-		if _, err := w.Write(part); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -1,5 +1,6 @@
-// Package anomaly says what happened in a run: whether a lock had two holders, whether the resource accepted a stale
-// write or refused a rightful one, and whether the lock stayed stuck after the faults.
+// Package anomaly says what happened in a run: whether a lock had two holders and whether that was linearizable,
+// whether the resource accepted a stale write or refused a rightful one, and whether the lock stayed stuck after the
+// faults.
 //
 // It excuses nothing, since it does not know which faults there were or what the lock promises. It reads only the
 // clients' calls and the resource's log, and shares no rule with package checker. That makes it a second opinion on
@@ -48,14 +49,19 @@ type Report struct {
 	// Fenced says that the resource rejected a write, and CutShort that a hold had ended before its client released it.
 	Fenced, CutShort bool
 
-	calls *calls
+	calls   *calls
+	lease   time.Duration
+	permits int
 }
 
 // Check finds the anomalies of a history.
 func Check(h *history.History) Report {
 	calls := readCalls(h)
-	report := Report{ContendedUntil: calls.contendedUntil, CutShort: calls.cutShort, calls: calls}
 	permits := max(h.Header.Permits, 1)
+	report := Report{
+		ContendedUntil: calls.contendedUntil, CutShort: calls.cutShort, calls: calls, lease: h.Header.Lease,
+		permits: permits,
+	}
 	report.LongestOverlap = longestOverlap(calls.holds, permits)
 	if permits > 1 { // the holders of a semaphore write in any order
 		calls.writes = nil
@@ -78,13 +84,17 @@ func Check(h *history.History) Report {
 // later, as when TCP gives up after 15 minutes. The result then does not depend on how long the run goes on.
 func CheckWithLateService(h *history.History) Report {
 	report := Check(h)
-	if slices.ContainsFunc(report.Anomalies, func(a Anomaly) bool { return a.Kind == Stuck }) {
+	if report.has(Stuck) {
 		return report
 	}
 	if late := findLateService(report.calls, h.Header.Checks); late != nil {
 		report.Anomalies = append(report.Anomalies, *late)
 	}
 	return report
+}
+
+func (r *Report) has(kind Kind) bool {
+	return slices.ContainsFunc(r.Anomalies, func(a Anomaly) bool { return a.Kind == kind })
 }
 
 // findStaleWrite reads the resource's log. Say c1 sends a write and is paused, and c2 then acquires and writes. If the

@@ -24,6 +24,9 @@ type hold struct {
 	// grant began the hold, in reply to request. Both are the renewal if that has revived an expired hold.
 	request, grant *history.Event
 	end            instant
+	// crashed says that a crash ended the hold, and deadline is the one that the lock had given it by then, or 0.
+	crashed  bool
+	deadline time.Duration
 }
 
 // write is a write to the resource, with the hold under which its client sent it.
@@ -204,6 +207,9 @@ func (c *client) endHold(end instant) {
 func (r *calls) readCrash(e *history.Event) {
 	for _, c := range r.clients {
 		if c.process == e.Process {
+			if c.hold != nil {
+				c.hold.crashed, c.hold.deadline = true, c.deadline
+			}
 			c.endHold(at(e))
 			c.acquired, c.waiting, c.inCall = nil, nil, false
 		}

@@ -54,27 +54,41 @@ func (h *hold) competesWith(other *hold) bool {
 		slices.ContainsFunc(strings.Fields(b.Keys), func(key string) bool { return slices.Contains(keys, key) })
 }
 
-// linearizable asks Porcupine whether one lock can have given these holds. Each was granted at some time during its
-// acquire, and kept at least until it ended.
-func linearizable(holds []*hold, permits int) bool {
-	var operations []porcupine.Operation
+// operationsOf has two operations for each hold. It was granted at some time during its acquire, and kept at least
+// until it ended.
+func operationsOf(holds []*hold) (all []porcupine.Operation) {
 	for _, h := range holds {
-		operations = append(operations,
+		all = append(all,
 			porcupine.Operation{Input: operation{hold: h}, Call: at(h.request).order, Return: at(h.grant).order},
 			porcupine.Operation{Input: operation{hold: h, release: true}, Call: h.end.order, Return: h.end.order})
 	}
-	return porcupine.CheckOperations(lockModel(permits), operations)
+	return all
 }
 
-// findOverlap finds the first hold that no order of the operations can admit, and its rivals.
-func findOverlap(holds []*hold, permits int) *Anomaly {
-	if linearizable(holds, permits) {
+// untilFirstIllegal returns the holds up to the first one that Porcupine cannot fit into a legal order, or nil if it
+// fits them all.
+func untilFirstIllegal(model porcupine.Model, holds []*hold) []*hold {
+	illegal := func(last int) bool { return !porcupine.CheckOperations(model, operationsOf(holds[:last+1])) }
+	if !illegal(len(holds) - 1) {
 		return nil
 	}
-	n := sort.Search(len(holds), func(i int) bool { return !linearizable(holds[:i+1], permits) })
-	last := holds[n]
+	return holds[:sort.Search(len(holds)-1, illegal)+1]
+}
+
+// findOverlap finds the first hold that no order of the operations can admit.
+func findOverlap(holds []*hold, permits int) *Anomaly {
+	holds = untilFirstIllegal(lockModel(permits), holds)
+	if holds == nil {
+		return nil
+	}
+	return overlapOfLast(holds)
+}
+
+// overlapOfLast describes the last hold and its rivals.
+func overlapOfLast(holds []*hold) *Anomaly {
+	last := holds[len(holds)-1]
 	a := &Anomaly{Kind: Overlap, From: last.grant.Time, To: last.end.time}
-	for _, h := range holds[:n+1] {
+	for _, h := range holds {
 		if h == last || h.competesWith(last) && h.end.order > at(last.grant).order {
 			a.To, a.Events = min(a.To, h.end.time), append(a.Events, *h.grant)
 		}
