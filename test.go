@@ -32,7 +32,7 @@ func Test(t *testing.T, lock Lock) {
 	if err != nil {
 		t.Fatalf("picklock: %v", err)
 	}
-	driver.Test(t, entry, lock.Servers, cmp.Or(lock.Lease, defaultLease))
+	driver.Test(t, entry, lock.Servers, lock.Lease)
 }
 
 // Entry validates the lock and gives it a name, for programs that run scenarios by themselves; see

@@ -52,6 +52,10 @@ type Run struct {
 	// Result is what the run shows in the table of compare, which excuses nothing. The page then has it in place of the
 	// verdicts, and draws the excused parts of holds too.
 	Result string
+	// UnexcusedVerdicts are Porcupine's verdicts on an overlap of that table, and Visualization writes its page of the
+	// violation. Both are nil for any other run.
+	UnexcusedVerdicts map[checker.Property]checker.Result
+	Visualization     func(io.Writer) error
 	// Evidence is that of a fully traced run, and nil otherwise.
 	Evidence *evidence.Log
 	// Plots makes the folder of the run's plots; nil = there are none. The command uses chart.WritePlots.
@@ -300,6 +304,10 @@ func (run *Run) page(trace []spacetime.Entry) *spacetime.Page {
 
 // writeSearch writes Porcupine's page of the first lock whose answers fit no order, if there is one.
 func (f *filler) writeSearch(run *Run) {
+	if run.Visualization != nil {
+		f.write(searchFile, true, run.Visualization)
+		return
+	}
 	for _, v := range run.Verdicts {
 		if v.Property != checker.Linearizability || len(v.Violations) == 0 {
 			continue

@@ -27,6 +27,8 @@ type verdictDocument struct {
 	Defect         string              `json:"defect,omitzero"`
 	Rating         string              `json:"rating,omitzero"`
 	Counterexample *storyDocument      `json:"counterexample,omitzero"`
+
+	Unexcused map[checker.Property]checker.Result `json:"unexcused,omitzero"`
 }
 
 // mechanismDocument is one violation explained.
@@ -50,7 +52,7 @@ func writeVerdict(w io.Writer, run *Run) error {
 		Transport: header.Transport, Hash: fmt.Sprintf("%016x", run.Hash), Result: checker.Overall(run.Verdicts),
 		Plan: append([]string{}, header.Plan...), Verdicts: append([]checker.Verdict{}, run.Verdicts...),
 		Mechanisms: []mechanismDocument{}, Defect: run.Defect, Counterexample: documentStory(run.Story),
-		Rating: run.Rating,
+		Rating: run.Rating, Unexcused: run.UnexcusedVerdicts,
 	}
 	for _, f := range run.Findings {
 		document.Mechanisms = append(document.Mechanisms, mechanismDocument{

@@ -14,6 +14,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
@@ -310,7 +311,8 @@ func (h *huntCommand) explain(cmd *cobra.Command, place string, found artifact.F
 
 // writeCounterexample prints a saved run's counterexample and where its files are.
 func writeCounterexample(in *source.LockSource, out io.Writer, run reports.Run, folder string) {
-	fmt.Fprintf(out, "\n%s\n", run.Story.Wrapped(save.TerminalWidth(out)))
+	s := compare.WithVerdicts(*run.Story, run.Timeline.History, false)
+	fmt.Fprintf(out, "\n%s\n", s.Wrapped(save.TerminalWidth(out)))
 	cli.WriteLine(out, "written to ", folder)
 	cli.WriteLine(out, "report: ", filepath.Join(folder, cli.ReportFile))
 	fmt.Fprintf(out, "run it again with: %s\n", in.Again("replay", folder))

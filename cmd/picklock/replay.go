@@ -169,7 +169,9 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 		if setup.Scenario.AsDeployed {
 			explain = compare.Story
 		}
-		fmt.Fprintf(out, "%s\n", explain(played.Outcome, played.Choice).Wrapped(save.TerminalWidth(out)))
+		s := explain(played.Outcome, played.Choice)
+		s = compare.WithVerdicts(s, played.Outcome.Timeline.History, setup.Scenario.AsDeployed)
+		fmt.Fprintf(out, "%s\n", s.Wrapped(save.TerminalWidth(out)))
 	}
 	ofTable := setup.Scenario.AsDeployed
 	if setup.Scenario.BlackBox { // as the runs of compare are

@@ -50,9 +50,10 @@ func execute(ctx context.Context, args []string, std streams) (code int) {
 
 func newRoot(std streams) *cobra.Command {
 	root := &cobra.Command{
-		Use:           cli.ProgramName(),
-		Version:       version(),
-		Long:          "Picklock tests distributed locks. Try picklock compare, or COMMAND --help.",
+		Use:     cli.ProgramName(),
+		Version: version(),
+		Long: "Picklock checks distributed locks for mutual exclusion and linearizability.\n" +
+			"Try picklock compare --impl published, or COMMAND --help.",
 		Args:          cobra.ArbitraryArgs,
 		SilenceErrors: true,
 		SilenceUsage:  true,

@@ -28,6 +28,8 @@ type Result struct {
 	Counts         bool           `json:",omitempty"`
 	Anomalies      []anomaly.Kind `json:",omitempty"`
 	LongestOverlap time.Duration  `json:",omitempty"`
+	// NotLinearizable says that the run has an overlap which no lock with its lease can have allowed.
+	NotLinearizable bool `json:",omitempty"`
 	// Failure says why the run did not finish. The anomalies before that still count.
 	Failure string `json:",omitempty"`
 	// Faults counts those that were injected, and Events is the length of the history.
@@ -38,6 +40,7 @@ type Result struct {
 	Moments         []moment.Moment `json:",omitempty"`
 	AwaitedReplicas int             `json:",omitempty"`
 	FixedLease      bool            `json:",omitempty"`
+	TTL             time.Duration   `json:",omitempty"`
 }
 
 // Check finds the anomalies of a run. Outside the table, a grace period is too short to call late service stuck.
@@ -55,6 +58,7 @@ func Read(setup *runner.Setup, o *runner.Outcome, stage int) *Result {
 	r := &Result{
 		LongestOverlap: report.LongestOverlap, Events: len(h.Events), Oversleep: setup.Oversleep, Moments: o.Moments,
 		AwaitedReplicas: o.AwaitedReplicas, FixedLease: o.FixedLease, Failure: failure(h), Cost: costOf(h, &report),
+		TTL: o.TTL, NotLinearizable: report.Linearizability().Violation != nil,
 	}
 	for _, a := range report.Anomalies {
 		r.Anomalies = append(r.Anomalies, a.Kind)

@@ -29,7 +29,7 @@ const (
 
 // Protocol is the version of what is said between a TestBinary and the process that uses it. It rises with every change
 // of Description, Setup, Outcome, task and answer, and of what they are made of.
-const Protocol = 19
+const Protocol = 20
 
 // TestPattern is what the flag -run of a test binary wants for the tests with these full names.
 func TestPattern(tests ...string) string {
@@ -61,6 +61,8 @@ type Description struct {
 	Confined bool `json:",omitempty"`
 	// Draft says what the user has yet to fill in. Such an adapter can fail, but it cannot pass.
 	Draft string `json:",omitempty"`
+	// DefaultLease says that the lock declares no lease, so Lease is the default of its language.
+	DefaultLease bool `json:",omitempty"`
 }
 
 // DescriptionOf describes a lock with its number of servers and its lease.

@@ -146,6 +146,9 @@ type Outcome struct {
 	AwaitedReplicas int             `json:",omitempty"`
 	// FixedLease says that the lock keeps its own lease, whatever the scenario has. It answers Setup.Unchecked too.
 	FixedLease bool `json:",omitempty"`
+	// TTL is the shortest that the first acquire gave to a lock key, or 0. It answers Setup.Unchecked in a run without
+	// faults.
+	TTL time.Duration `json:",omitempty"`
 	// Instrumented says that the instrumented build made the run.
 	Instrumented bool
 	// Evidence is what counterexamples show of requests, replies and source lines; nil without a full trace.

@@ -26,6 +26,9 @@ func (c *testCase) recordUnchecked(t *testing.T) *Outcome {
 	o := rec.outcome
 	o.Moments, o.AwaitedReplicas = r.turn.log.Moments(), r.turn.replicas
 	o.FixedLease = c.footprint.Fixed
+	if len(o.Plan) == 0 {
+		o.TTL = firstTTL(rec.history, c.footprint.keys)
+	}
 	if _, aborted := errors.AsType[*lockcode.Abort](o.Err); aborted {
 		return rec.endAborted()
 	} else if rec.unsupported != "" {
@@ -34,6 +37,25 @@ func (c *testCase) recordUnchecked(t *testing.T) *Outcome {
 	room.Store(int64(len(rec.history.Events)) * 5 / 4)
 	o.Timeline = &checker.Timeline{History: rec.history}
 	return o
+}
+
+// firstTTL is the shortest TTL that one of the keys had been given when the first acquire returned.
+func firstTTL(h *history.History, keys []string) time.Duration {
+	ttls := map[string]time.Duration{}
+	for i := range h.Events {
+		e := &h.Events[i]
+		if e.F == history.Acquire && e.Type == history.OK {
+			break
+		} else if e.Effect == nil {
+			continue
+		}
+		for _, k := range e.Effect.Keys {
+			if k.Leased && k.Expires > 0 {
+				ttls[k.Key] = sentTTL(e, k)
+			}
+		}
+	}
+	return shortest(ttls, keys)
 }
 
 // playUnchecked stops as soon as nothing can change what the clients and the resource have seen.

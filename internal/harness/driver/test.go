@@ -25,6 +25,7 @@ import (
 )
 
 // Test tests a lock, or does what the process that started this one asks for. servers and lease are the lock's.
+// The lease is 0 if the lock declares none, and the entry then has the default.
 func Test(t *testing.T, entry impl.Entry, servers int, lease time.Duration) {
 	t.Helper()
 	strict, err := scenarios.ParseWarnings(strictFlag.String())
@@ -37,8 +38,8 @@ func Test(t *testing.T, entry impl.Entry, servers int, lease time.Duration) {
 		entry.Known = nil
 	}
 	chance.Prepare(t)
-	description := campaign.DescriptionOf(entry, servers, lease)
-	description.Version, description.Test = artifact.Version(), t.Name()
+	description := campaign.DescriptionOf(entry, servers, cmp.Or(lease, entry.Lease))
+	description.Version, description.Test, description.DefaultLease = artifact.Version(), t.Name(), lease == 0
 	switch {
 	case os.Getenv(campaign.DescribeVariable) != "":
 		err = campaign.Describe(description)

@@ -177,7 +177,7 @@ func (g *Guest) listLocks() error {
 		}
 		entry.Guest = true
 		description := campaign.DescriptionOf(entry, d.Servers, d.withDefaults().Lease)
-		description.Draft = d.leftToDo()
+		description.Draft, description.DefaultLease = d.leftToDo(), d.Lease == 0
 		entry.OwnSession = true
 		g.Locks = append(g.Locks, Lock{entry, description})
 	}

@@ -26,7 +26,8 @@ type cell struct {
 	// withinLease says that the lock cannot be held for longer than its lease, even without a fault.
 	withinLease bool
 	tried       map[string]*triedCase
-	// witnesses are the simplest runs with each result, and saved has the counterexample that was made of them.
+	// witnesses are the simplest runs with each result, and saved has the counterexample that was made of them. An
+	// overlap that is not linearizable comes before any other.
 	witnesses map[result][]witness
 	saved     map[result]counterexample
 }
@@ -36,6 +37,8 @@ type tally struct {
 	runs           int // that count, see trial.Result
 	bad            map[result]int
 	longestOverlap time.Duration
+	// notLinearizable counts some of the runs with an overlap.
+	notLinearizable int
 	// fenced and cutShort count the runs with that cost, and gaveUp those that were cut short without a fault.
 	fenced, cutShort, gaveUp int
 	longestIdle              time.Duration
@@ -95,6 +98,9 @@ func (c *cell) add(tried *triedCase, of cases.Case, seed uint64, r *trial.Result
 	for _, bad := range badResultsOf(r) {
 		all := append(slices.Clone(c.witnesses[bad]), witness{of, r, tried.group, seed})
 		slices.SortFunc(all, func(a, b witness) int {
+			if bad == resultOverlap && a.NotLinearizable != b.NotLinearizable {
+				return ahead(a.NotLinearizable)
+			}
 			return cmp.Or(a.Faults-b.Faults, a.group-b.group, a.Events-b.Events, cmp.Compare(a.seed, b.seed),
 				cmp.Compare(a.Name, b.Name))
 		})
@@ -102,11 +108,22 @@ func (c *cell) add(tried *triedCase, of cases.Case, seed uint64, r *trial.Result
 	}
 }
 
+// ahead is the result of a comparison whose first or second item comes first.
+func ahead(first bool) int {
+	if first {
+		return -1
+	}
+	return 1
+}
+
 func (t *tally) count(r *trial.Result) {
 	if r.Counts {
 		t.runs++
 		t.longestOverlap = max(t.longestOverlap, r.LongestOverlap)
 		t.countCost(r)
+		if r.NotLinearizable {
+			t.notLinearizable++
+		}
 	}
 	for _, bad := range badResultsOf(r) {
 		if t.bad == nil {

@@ -74,6 +74,26 @@ func TestCells(t *testing.T) {
 	}
 }
 
+func TestSecondVerdict(t *testing.T) {
+	long.ForChange(t)
+	for _, test := range []struct {
+		lock, fault string
+		want        result
+	}{
+		{"redis/getset", "expiry-race", resultNotLinearizable},
+		{"redis/locker", "server-clock", resultNotLinearizable},
+		{"zk/go-zookeeper", "pause", resultOverlap},
+		{"redis/getset-classic", "long-work", resultOverlap},
+	} {
+		c := cellOf(t, test.lock, test.fault)
+		if got := c.shownResults()[0]; got != test.want {
+			t.Errorf("%s under %s: %s, want %s", test.lock, test.fault, got.word, test.want.word)
+		} else if c.witnesses[resultOverlap][0].NotLinearizable != (got == resultNotLinearizable) {
+			t.Errorf("%s under %s: the counterexample has another verdict than the cell", test.lock, test.fault)
+		}
+	}
+}
+
 // Each request that a survey has shown must meet its fault.
 func TestEveryMomentIsReached(t *testing.T) {
 	long.ForChange(t)

@@ -6,6 +6,8 @@ import (
 	"cmp"
 	"fmt"
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -17,19 +19,16 @@ import (
 
 const defaultSeeds = 10
 
-const help = `Compare gives each lock the same faults, at every moment of an acquire, a hold
-and a release. It then searches the good cells with drawn cases, and prints one
-table of what happened. It excuses nothing, and a holder stops only if its lock
-tells it to. A cell is "ok", or says
+const helpBeforeLegend = `Compare gives each lock the same faults, at every moment of an acquire, a hold
+and a release. It then searches the good cells with drawn cases. Porcupine
+checks each history for mutual exclusion, and each overlap for linearizability.
+Nothing is excused, and a holder stops only if its lock tells it to. The
+terminal lists what is wrong with each lock. The page has contention plots, and
+a table whose cells say
 
-  fenced    ok, but only the resource's token check stopped a late write
-  gives up  ok, but without any fault the holder had to give up its work
-  overlap   two clients relied on the lock at once
-  stale     the resource accepted a write of an earlier holder after one of a
-            later holder; it checks fencing tokens where the lock has them
-  stuck     after the faults, a client waited in vain while nobody held the lock
-  refused   the resource rejected the token of the rightful holder
+`
 
+const helpAfterLegend = `
 A case that is bad without its fault does not count. Each bad result has a
 counterexample that "picklock replay" repeats.
 
@@ -37,12 +36,29 @@ Name some columns to run only those. Or print one with "picklock list
 compare/pause", change it, and pass the file. That works for a single case too,
 such as compare/pause/after/waiter/acquire-1.
 
+Each seed draws 10 cases for each good cell. A cell of the default table draws
+only 1 for each seed, unless there are more than 10 seeds.
+
 The exit code is 0 whatever the locks do.`
+
+func help() string {
+	var text strings.Builder
+	text.WriteString(helpBeforeLegend)
+	for _, r := range fullLegend {
+		if r.kind != "" || slices.Contains(goodResults, r) {
+			head := fmt.Sprintf("  %-8s  ", r.word)
+			terminal{out: &text}.wrap(head, strings.Repeat(" ", len(head)), strings.Fields(r.meaning))
+		}
+	}
+	return text.String() + helpAfterLegend
+}
 
 type command struct {
 	flags source.SearchFlags
 	plots bool
 	lease time.Duration // 0 without --lease
+	// addsLockers says that the user's locks are not named, and get the Lockers for comparison.
+	addsLockers bool
 }
 
 // New makes the command compare.
@@ -51,19 +67,20 @@ func New(in *source.LockSource) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "compare [FAULT|FILE]...",
 		Short: "Show which lock survives which fault, and plot their contention",
-		Long:  help,
-		Example: `  picklock compare
+		Long:  help(),
+		Example: `  picklock compare --impl published
   picklock compare pause,failover --impl redis/setnx-px,redis/locker
-  picklock compare --in ./mylock --impl TestMyLock,redis/locker --lease 30s
+  picklock compare --in ./mylock
   picklock compare long-pause.yaml --seeds 1-100 --plots=false`,
 		RunE: c.run,
 	}
 	c.flags.Register(cmd,
-		fmt.Sprintf("`seeds`; each draws %d cases for each good cell (default 1-%d)", drawsPerSeed, defaultSeeds),
-		"`locks` to compare, with commas (default all built-in ones, or all of --in)",
+		fmt.Sprintf("`seeds` of the enumerated and the drawn cases (default 1-%d)", defaultSeeds),
+		"`locks` to compare, with commas, or the families "+strings.Join(familyNames(), ", ")+
+			" (default all built-in ones, or those of --in and the Locker of their server)",
 		"output `directory` (default "+cli.OutputFolder+"/compare)")
 	cmd.Flags().Lookup("transport").Hidden = true
-	cli.Parse(cmd, &c.lease, "lease", "`lease` of every lock (default 10s, or what a lock of --in declares)", parseLease)
+	cli.Parse(cmd, &c.lease, "lease", "`lease` of every lock (default 10s, or that of the lock of --in)", parseLease)
 	cmd.Flags().BoolVar(&c.plots, "plots", true, "also measure and plot contention and overload")
 	return cmd
 }
@@ -75,6 +92,8 @@ func (c *command) run(cmd *cobra.Command, args []string) error {
 	if err := c.pointToLibraries(); err != nil {
 		return err
 	}
+	c.addsLockers = c.flags.In.Pkg != nil && len(c.flags.Locks) == 0
+	c.flags.Locks = expandFamilies(c.flags.Locks)
 	if err := c.flags.Read(cmd, defaultSeeds); err != nil {
 		return err
 	}
@@ -89,18 +108,31 @@ func (c *command) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return interrupted(cmd, err, "the table was not finished, and nothing was written")
 	}
-	t.writeText(cmd.OutOrStdout(), save.TerminalWidth(cmd.OutOrStdout()))
 	if err := c.write(cmd, t, folder); err != nil {
 		return interrupted(cmd, err, folder+" has the table, but not all of its counterexamples and plots")
 	}
-	c.sayWritten(cmd.OutOrStdout(), t, folder)
+	terminalOf(cmd).writeEnd(t, folder, func(dir string) string { return c.flags.In.Again("replay", dir) })
 	return nil
 }
 
+func terminalOf(cmd *cobra.Command) terminal {
+	return terminal{out: cmd.OutOrStdout(), width: save.TerminalWidth(cmd.OutOrStdout())}
+}
+
+// fill prints each row as soon as it is complete.
 func (c *command) fill(cmd *cobra.Command, t *table) error {
+	out := terminalOf(cmd)
+	out.paragraph(introduction, "")
 	progress := save.NewProgress(cmd.ErrOrStderr(), "comparing")
-	defer progress.End()
-	return t.fill(cmd.Context(), func(begun, all int) { progress.Count(begun, all, "case group") })
+	err := t.fill(cmd.Context(), func(begun, all int) { progress.Count(begun, all, "case group") }, func(row int) {
+		progress.End()
+		out.writeRow(t, row)
+	})
+	progress.End()
+	if err == nil {
+		out.writeSummary(t)
+	}
+	return err
 }
 
 // write begins with the table, and renews its page after each further part, also after one that has failed.

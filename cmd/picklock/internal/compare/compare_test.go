@@ -1,7 +1,7 @@
 package compare
 
 import (
-	"bytes"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -24,23 +24,32 @@ func filled(t testing.TB, seeds int, locks []string, faults ...string) *table {
 
 func searched(t testing.TB, seeds, draws int, locks []string, faults ...string) *table {
 	t.Helper()
+	table := planned(t, seeds, locks, faults...)
+	for _, c := range table.applicable() {
+		c.search.drawsPerSeed = draws
+	}
+	if err := table.fill(t.Context(), func(int, int) {}, func(int) {}); err != nil {
+		t.Fatal(err)
+	}
+	return table
+}
+
+func planned(t testing.TB, seeds int, locks []string, faults ...string) *table {
+	t.Helper()
 	c := &command{flags: source.SearchFlags{In: &source.LockSource{}, Seeds: scenarios.SeedsUpTo(seeds)}}
 	for _, text := range locks {
-		name, option, _ := strings.Cut(text, ":")
-		lock := source.NamedLock{Name: name}
-		if key, value, has := strings.Cut(option, "="); has {
-			lock.Options = map[string]string{key: value}
+		parts := strings.Split(text, ":")
+		lock := source.NamedLock{Name: parts[0], Options: map[string]string{}}
+		for _, option := range parts[1:] {
+			key, value, _ := strings.Cut(option, "=")
+			lock.Options[key] = value
 		}
 		c.flags.Named = append(c.flags.Named, lock)
 	}
 	cmd := &cobra.Command{}
 	cmd.SetContext(t.Context())
-	cmd.SetErr(&bytes.Buffer{})
+	cmd.SetErr(io.Discard)
 	table, err := c.plan(cmd, faults)
-	if err == nil {
-		table.drawsPerSeed = draws
-		err = c.fill(cmd, table)
-	}
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -27,6 +28,8 @@ type counterexample struct {
 	place    string // seen from the output directory; "" if the run did not repeat
 	name     string // of its case
 	headline string
+	pattern  string   // the number of its bug pattern, if it has one
+	verdicts []string // Porcupine's, on an overlap
 }
 
 // mostReruns is how many runs are made to see an anomaly again. A lock that is not deterministic may need several.
@@ -62,7 +65,8 @@ func (c *command) saveCounterexamples(cmd *cobra.Command, t *table, folder strin
 			if err := reports.WriteFolder(filepath.Join(folder, place), run.Run); err != nil {
 				return cli.Internal(err)
 			}
-			cell.saved[r] = counterexample{place, run.name, run.Story.Headline}
+			run.place = place
+			cell.saved[r] = run.counterexample
 		}
 		progress.Count(i+1, len(cells), "cell")
 	}
@@ -82,8 +86,7 @@ func freePlace(folder, base string, taken map[string]bool) string {
 
 type reproduced struct {
 	reports.Run
-
-	name string
+	counterexample
 }
 
 // rerun is a witness with its full trace.
@@ -108,58 +111,104 @@ func (t *table) reproduce(c *cell, r result, latest *rerun) (reproduced, error) 
 			}
 			*latest = rerun{w.Result, outcome}
 		}
-		outcome := latest.outcome
-		for _, a := range trial.Check(&setup, outcome).Anomalies {
-			if a.Kind == r.kind {
-				run := runOf(setup, outcome, a)
-				run.Result = r.word
-				return reproduced{run, w.Name}, nil
-			}
+		if run, shows := reproduction(setup, latest.outcome, r, w); shows {
+			return run, nil
 		}
 	}
 	return reproduced{}, errNotRepeated
 }
 
-// runOf makes the files that show an anomaly. The replay file records the checker's verdict, whichever that is.
-func runOf(setup runner.Setup, outcome *runner.Outcome, a anomaly.Anomaly) reports.Run {
+// reproduction makes the files of a run, if that has the result of its witness again.
+func reproduction(setup runner.Setup, outcome *runner.Outcome, r result, w witness) (run reproduced, shows bool) {
+	report := trial.Check(&setup, outcome)
+	i := slices.IndexFunc(report.Anomalies, func(a anomaly.Anomaly) bool { return a.Kind == r.kind })
+	if i < 0 {
+		return run, false
+	}
+	verdicts := verdictsOf(&report, outcome.Timeline.Header.Lease)
+	if r == resultOverlap && w.NotLinearizable && verdicts.Violation == nil {
+		return run, false
+	}
+	a := verdicts.shown(report.Anomalies[i])
+	run.Run, run.pattern = runOf(setup, outcome, a)
+	run.Result, run.name, run.headline = r.word, w.Name, run.Story.Headline
+	if r == resultOverlap {
+		run.verdicts = verdicts.sentences()
+		verdicts.addToRun(&run.Run)
+	}
+	return run, true
+}
+
+// runOf makes the files that show an anomaly, and gives the number of its bug pattern. The replay file records the
+// checker's verdict, whichever that is.
+func runOf(setup runner.Setup, outcome *runner.Outcome, a anomaly.Anomaly) (run reports.Run, pattern string) {
 	if choice, violated := violationOf(outcome, a); violated {
 		if outlastedLease(outcome, choice.Violation) == "" {
-			run := artifact.Of(setup, outcome, choice)
+			run = artifact.Of(setup, outcome, choice)
 			run.Story = new(unexcused(outcome, *run.Story))
-			return run
+			if run.Story.Mechanism != "" {
+				pattern = choice.Finding.Mechanism.Ref
+			}
+			return run, pattern
 		}
 		choice.Finding = nil
-		run := artifact.Of(setup, outcome, choice)
+		run = artifact.Of(setup, outcome, choice)
 		run.Story, run.Defect, run.Fix = new(Story(outcome, choice)), "", ""
-		return run
+		return run, ""
 	}
 	verdict, _ := outcome.Find(runner.Wanted{})
 	verdict.Property = cmp.Or(verdict.Property, checker.MutualExclusion)
-	run := artifact.Of(setup, outcome, verdict)
+	run = artifact.Of(setup, outcome, verdict)
 	run.Story, run.Defect, run.Fix = new(storyOf(outcome, a)), "", ""
-	return run
+	return run, ""
 }
 
 // violationOf finds the checker's violation for an anomaly, which has the best explanation.
-func violationOf(outcome *runner.Outcome, a anomaly.Anomaly) (runner.Choice, bool) {
-	var wanted runner.Wanted
+func violationOf(outcome *runner.Outcome, a anomaly.Anomaly) (choice runner.Choice, found bool) {
 	switch a.Kind {
 	case anomaly.Overlap:
-		wanted = runner.Wanted{Property: checker.MutualExclusion, Kind: checker.KindOverlap}
+		choice, found = overlapAt(outcome, a)
 	case anomaly.Stuck:
-		wanted = runner.Wanted{Property: checker.Liveness, Lasting: (a.To - a.From) / 2}
+		choice, found = outcome.Find(runner.Wanted{Property: checker.Liveness, Lasting: (a.To - a.From) / 2})
 	case anomaly.StaleWrite, anomaly.Refused: // the checker asks when a write was sent, and not what became of it
-		return runner.Choice{}, false
 	}
-	choice, found := outcome.Find(wanted)
 	return choice, found && choice.Violation.From <= outcome.End // a later one is from the recovery check
 }
 
+// overlapAt picks among the overlaps of a run. It prefers one that begins with the anomaly, and then one with a bug
+// pattern.
+func overlapAt(outcome *runner.Outcome, a anomaly.Anomaly) (runner.Choice, bool) {
+	var all []runner.Choice
+	for i := range outcome.Mechanisms {
+		f := &outcome.Mechanisms[i]
+		all = append(all, runner.Choice{Property: f.Property, Violation: f.Violation, Finding: f})
+	}
+	for _, verdict := range outcome.Verdicts {
+		for _, v := range verdict.Violations {
+			if !verdict.Skipped {
+				all = append(all, runner.Choice{Property: verdict.Property, Violation: v})
+			}
+		}
+	}
+	all = slices.DeleteFunc(all, func(c runner.Choice) bool {
+		return c.Property != checker.MutualExclusion || c.Violation.Kind != checker.KindOverlap || !coincides(c.Violation, a)
+	})
+	if len(all) == 0 {
+		return runner.Choice{}, false
+	}
+	return all[max(slices.IndexFunc(all, func(c runner.Choice) bool { return c.Violation.From == a.From }), 0)], true
+}
+
+func coincides(v checker.Violation, a anomaly.Anomaly) bool { return v.From <= a.To && a.From <= v.To }
+
 // Unreported has a counterexample for each anomaly of a run that none of the checker's violations shows.
 func Unreported(setup runner.Setup, outcome *runner.Outcome) (all []story.Story) {
-	for _, a := range trial.Check(&setup, outcome).Anomalies {
+	report := trial.Check(&setup, outcome)
+	verdicts := verdictsOf(&report, outcome.Timeline.Header.Lease)
+	for _, a := range report.Anomalies {
+		a = verdicts.shown(a)
 		if _, violated := violationOf(outcome, a); !violated {
-			all = append(all, storyOf(outcome, a))
+			all = append(all, verdicts.addToStory(storyOf(outcome, a)))
 		}
 	}
 	return all

@@ -19,8 +19,14 @@ type pageDetails struct {
 	Groups                               []pageGroup
 }
 
-// pageFinding is a bad result. Link leads to its counterexample, once that has been saved.
-type pageFinding struct{ Word, Count, Case, Headline, Link string }
+// pageFinding is a bad result. Link leads to its counterexample, once that has been saved. An overlap also has
+// Porcupine's Verdicts and Visualization.
+type pageFinding struct {
+	Label                       pageLabel
+	Count, Case, Headline, Link string
+	Verdicts                    []string
+	Visualization               string
+}
 
 type pageGroup struct {
 	Name     string
@@ -63,13 +69,24 @@ func (c *cell) details(id, about string) pageDetails {
 }
 
 func (c *cell) finding(r result) pageFinding {
-	f := pageFinding{Word: r.word, Count: "in " + quantity.Plural(c.bad[r], "run")}
+	f := pageFinding{Label: c.shown(r).label(""), Count: "in " + quantity.Plural(c.bad[r], "run")}
 	if r == resultOverlap {
 		f.Count += ", for up to " + quantity.Length(c.longestOverlap) + " with a lease of " + quantity.Length(c.lease)
+		if c.notLinearizable > 0 {
+			f.Count += "; not linearizable in " + quantity.Plural(c.notLinearizable, "run")
+		}
 	}
-	if saved := c.saved[r]; saved.place != "" {
-		report := url.URL{Path: filepath.ToSlash(filepath.Join(saved.place, cli.ReportFile))}
-		f.Case, f.Headline, f.Link = c.fault+"/"+saved.name, saved.headline, report.String()
+	saved := c.saved[r]
+	if saved.place == "" {
+		return f
+	}
+	link := func(file string) string {
+		address := url.URL{Path: filepath.ToSlash(filepath.Join(saved.place, file))}
+		return address.String()
+	}
+	f.Case, f.Headline, f.Link = c.fault+"/"+saved.name, saved.headline, link(cli.ReportFile)
+	if r == resultOverlap {
+		f.Verdicts, f.Visualization = saved.verdicts, link(visualizationFile)
 	}
 	return f
 }
@@ -93,7 +110,11 @@ func (g *pageGroup) add(c *triedCase) {
 func (c *triedCase) outcome() string {
 	var parts []string
 	if c.runs > 0 || c.bad != nil || c.leftOut == 0 {
-		parts = append(parts, quantity.List(wordsOf(c.results())))
+		var words []string
+		for _, r := range c.results() {
+			words = append(words, c.shown(r).word)
+		}
+		parts = append(parts, quantity.List(words))
 	}
 	if c.leftOut > 0 {
 		parts = append(parts, "left out "+quantity.Plural(c.leftOut, "time")+" as bad without the fault")

@@ -12,7 +12,8 @@ import (
 const downtimeName = "downtime"
 
 const downtimeNote = `The longest time, in seconds, for which a fault kept healthy clients from a lock ` +
-	`that nobody used. Each lock met the same enumerated cases, and a darker cell is a larger part of its lease. ` +
+	`that nobody used. Only enumerated cases count, whose faults last equally long for all locks. ` +
+	`A darker cell is a larger part of the lease. ` +
 	`"cut": a holder lost its hold before its work was done. "unsafe": the cell has an overlap or a stale write. ` +
 	`"stuck": some client could not get the free lock after the faults.`
 

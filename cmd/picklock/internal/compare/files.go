@@ -22,6 +22,8 @@ const (
 	tableName     = "compare"
 	witnessesFile = "cases.json"
 	pageFile      = "index.html"
+	// visualizationFile is Porcupine's page in the directory of a run.
+	visualizationFile = "linearizability.html"
 	// paperWidth is that of a figure across two columns of a journal.
 	paperWidth = 180 * vg.Millimeter
 )
@@ -31,11 +33,13 @@ var fills = map[result]color.Color{
 	resultOK:      color.NRGBA{R: 226, G: 242, B: 237, A: 255},
 	resultFenced:  color.NRGBA{R: 238, G: 242, B: 205, A: 255},
 	resultGivesUp: color.NRGBA{R: 238, G: 242, B: 205, A: 255},
-	resultOverlap: color.NRGBA{R: 238, G: 156, B: 110, A: 255},
+	resultOverlap: color.NRGBA{R: 246, G: 190, B: 155, A: 255},
 	resultStale:   color.NRGBA{R: 247, G: 214, B: 120, A: 255},
 	resultStuck:   color.NRGBA{R: 150, G: 205, B: 240, A: 255},
 	resultRefused: color.NRGBA{R: 225, G: 175, B: 205, A: 255},
 	resultFailed:  color.NRGBA{R: 200, G: 200, B: 200, A: 255},
+
+	resultNotLinearizable: color.NRGBA{R: 232, G: 122, B: 72, A: 255},
 }
 
 func (t *table) writeFiles(folder string) error {
@@ -67,6 +71,7 @@ func (t *table) records() [][]string {
 	rows := [][]string{{
 		"lock", "fault", "runs", "overlap", "stale_write", "stuck", "failed", "seeds", "refused", "longest_overlap_seconds",
 		"fenced", "cut_short", "left_out", "longest_idle_seconds", "lease_seconds", "drawn", "gave_up",
+		"not_linearizable",
 	}}
 	for _, c := range t.applicable() {
 		record := []string{c.lock.String(), c.fault}
@@ -78,14 +83,14 @@ func (t *table) records() [][]string {
 		}
 		rows = append(rows, append(record, seconds(c.longestOverlap), strconv.Itoa(c.fenced), strconv.Itoa(c.cutShort),
 			strconv.Itoa(c.leftOut), seconds(c.longestIdle), seconds(c.lease), strconv.Itoa(c.drawnRuns()),
-			strconv.Itoa(c.gaveUp)))
+			strconv.Itoa(c.gaveUp), strconv.Itoa(c.notLinearizable)))
 	}
 	return rows
 }
 
 func seconds(d time.Duration) string { return quantity.Decimal(d, 6) }
 
-// writeWitnesses names the simplest run with each bad result of each cell.
+// writeWitnesses names the run behind the counterexample of each bad result of each cell.
 func (t *table) writeWitnesses(w io.Writer) error {
 	type entry struct {
 		Lock   string `json:"lock"`
@@ -124,7 +129,7 @@ func (t *table) matrix() *chart.Matrix {
 }
 
 func (c *cell) labels() (all []chart.MatrixLabel) {
-	for _, r := range c.results() {
+	for _, r := range c.shownResults() {
 		all = append(all, chart.MatrixLabel{Text: r.word, Fill: fills[r]})
 	}
 	return all
@@ -161,14 +166,11 @@ func (t *table) writeMarkdown(w io.Writer) error {
 		}
 		text.WriteString("| " + markdownText(r.lock.String()) + " (" + strings.Join(t.notes(r), "; ") + ") |")
 		for _, c := range r.cells {
-			text.WriteString(" " + strings.Join(wordsOf(c.results()), ", ") + " |")
+			text.WriteString(" " + markdownText(strings.Join(wordsOf(c.shownResults()), ", ")) + " |")
 		}
 		text.WriteString("\n")
 	}
-	text.WriteString("\n" + t.note() + "\n")
-	if summary := t.summary(); summary != nil {
-		text.WriteString("\n" + markdownText(strings.Join(summary, " ")) + "\n")
-	}
+	text.WriteString("\n" + markdownText(t.note()) + "\n\n" + markdownText(strings.Join(t.summary(), " ")) + "\n")
 	_, err := io.WriteString(w, text.String())
 	return err
 }

@@ -20,11 +20,15 @@ const (
 
 func parseLease(text string) (time.Duration, error) {
 	lease, err := quantity.ParseDuration(text)
-	if err != nil || lease < shortestLease || lease > longestLease || lease%time.Millisecond != 0 {
+	if err != nil || !isValidLease(lease) {
 		return 0, fmt.Errorf("want whole milliseconds from %s to %s, such as 30s", quantity.Length(shortestLease),
 			quantity.Length(longestLease))
 	}
 	return lease, nil
+}
+
+func isValidLease(lease time.Duration) bool {
+	return lease >= shortestLease && lease <= longestLease && lease%time.Millisecond == 0
 }
 
 // leasesOf lists the different leases of some cells. A column's file can state its own.

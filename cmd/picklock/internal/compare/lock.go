@@ -3,7 +3,6 @@ package compare
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -27,49 +26,10 @@ type lock struct {
 	about             string
 	servers, replicas int
 	lease             time.Duration
-	// declaredLease is 0 for a built-in lock.
+	// declaredLease is 0 for a built-in lock. defaultLease says that it is only the default of the lock's language.
 	declaredLease time.Duration
+	defaultLease  bool
 }
-
-type family int
-
-const (
-	usersLocks family = iota
-	lockers
-	soundDesigns
-	plainRecipes
-	faultyLocks
-)
-
-var familyHeadings = [...]string{
-	usersLocks: "Your locks", lockers: "The Lockers, for production", soundDesigns: "Other sound designs",
-	plainRecipes: "Common recipes, without safeguards", faultyLocks: "Faulty on purpose",
-}
-
-// builtInRows are the default rows. The column failover has two replicas.
-var builtInRows = []struct {
-	name, replicas string
-	family         family
-	about          string
-}{
-	{"redis/locker", "", lockers, "redislock.Locker"},
-	{"redis/locker", "1", lockers, "waits for one replica"},
-	{"redis/locker", "2", lockers, "waits for all replicas"},
-	{"zk/locker", "", lockers, "zklock.Connect"},
-	{"redis/setnx-px", "", soundDesigns, "SET NX PX with tokens"},
-	{"redis/pubsub", "", soundDesigns, "SET NX PX with pub/sub"},
-	{"redis/getset-repaired", "", soundDesigns, "GETSET lock, made atomic"},
-	{"redis/redlock", "", soundDesigns, "three servers, no tokens"},
-	{"zk/fair-repaired", "", soundDesigns, "queue with tokens"},
-	{"zk/herd", "", soundDesigns, "queue that wakes all waiters"},
-	{"redis/getset-classic", "", plainRecipes, "SETNX, GET and GETSET"},
-	{"zk/go-zookeeper", "", plainRecipes, "the client library's zk.Lock"},
-	{"zk/polling", "", plainRecipes, "one ephemeral node"},
-	{"redis/getset", "", faultyLocks, "reentrant GETSET lock"},
-	{"zk/fair", "", faultyLocks, "queue with unchecked waits"},
-}
-
-const replicasOption = "replicas"
 
 // locks lists the rows, family by family.
 func (c *command) locks(cmd *cobra.Command) (all []lock, err error) {
@@ -93,20 +53,29 @@ func (c *command) locks(cmd *cobra.Command) (all []lock, err error) {
 	if len(all) == 0 {
 		return nil, cli.Usage("there is no lock to compare; test a job or a loop with \"picklock run\"")
 	}
+	if c.addsLockers {
+		all, err = c.withLockers(all)
+	}
 	slices.SortStableFunc(all, func(a, b lock) int { return cmp.Compare(a.family, b.family) })
+	return all, err
+}
+
+// withLockers adds the Locker of each server that one of the locks uses.
+func (c *command) withLockers(users []lock) ([]lock, error) {
+	all := users
+	for _, name := range []string{"redis/locker", "zk/locker"} {
+		locker, err := c.describe(source.NamedLock{Name: name})
+		if err != nil {
+			return nil, err
+		}
+		if slices.ContainsFunc(users, locker.sharesServer) {
+			all = append(all, locker)
+		}
+	}
 	return all, nil
 }
 
-func defaultLocks() (all []source.NamedLock) {
-	for _, r := range builtInRows {
-		name := source.NamedLock{Name: r.name}
-		if r.replicas != "" {
-			name.Options = map[string]string{replicasOption: r.replicas}
-		}
-		all = append(all, name)
-	}
-	return all
-}
+func (l lock) sharesServer(other lock) bool { return l.entry.Backend == other.entry.Backend }
 
 func (c *command) describe(name source.NamedLock) (l lock, err error) {
 	l = lock{NamedLock: name, servers: 1, lease: cmp.Or(c.lease, builtInLease)}
@@ -117,7 +86,7 @@ func (c *command) describe(name source.NamedLock) (l lock, err error) {
 	described := c.flags.In.Described()
 	if i := slices.IndexFunc(described, func(d campaign.Description) bool { return d.Name == name.Name }); i >= 0 {
 		l.servers, l.lease = described[i].Servers, cmp.Or(c.lease, described[i].Lease)
-		l.declaredLease = described[i].Lease
+		l.declaredLease, l.defaultLease = described[i].Lease, described[i].DefaultLease
 		return l, nil
 	}
 	if l.entry.Servers {
@@ -125,21 +94,6 @@ func (c *command) describe(name source.NamedLock) (l lock, err error) {
 	}
 	l.family, l.about = introduce(name)
 	return l, nil
-}
-
-// introduce says what a built-in lock is.
-func introduce(name source.NamedLock) (f family, about string) {
-	if strings.Contains(name.Name, "!") {
-		return faultyLocks, "lacks a safeguard"
-	}
-	for i, known := range defaultLocks() {
-		if known.String() == name.String() {
-			return builtInRows[i].family, builtInRows[i].about
-		} else if known.Name == name.Name {
-			f = builtInRows[i].family
-		}
-	}
-	return f, "with options"
 }
 
 // parse fits a scenario file to the lock, unless it states the other kind of server.

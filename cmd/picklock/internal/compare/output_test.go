@@ -22,7 +22,7 @@ import (
 func sample(rows ...[2]string) *table {
 	t := &table{seeds: scenarios.SeedsUpTo(10)}
 	for i := range strings.Fields(rows[0][1]) {
-		t.columns = append(t.columns, column{name: cases.Names[i], about: rows[0][0]})
+		t.columns = append(t.columns, column{&cases.Column{Word: Prefix + cases.Names[i]}, cases.Names[i], rows[0][0]})
 	}
 	for _, written := range rows {
 		r := row{lock: lock{NamedLock: source.NamedLock{Name: written[0]}}}
@@ -40,12 +40,16 @@ func sampleCell(l lock, fault, letters string) *cell {
 		return nil
 	}
 	var kinds []anomaly.Kind
-	for _, r := range anomalyResults {
-		if strings.Contains(letters, r.letter) {
+	for i, r := range anomalyResults {
+		if strings.Contains(letters, "OWSR"[i:i+1]) {
 			kinds = append(kinds, r.kind)
 		}
 	}
-	c, seen := newCell(l, fault), &trial.Result{Counts: letters != "?" && letters != "F", Anomalies: kinds}
+	c := newCell(l, fault)
+	c.lease = builtInLease
+	seen := &trial.Result{
+		Counts: letters != "?" && letters != "F", Anomalies: kinds, NotLinearizable: strings.Contains(letters, "*"),
+	}
 	if letters == "F" {
 		seen.Failure = l.Name
 	}
@@ -54,35 +58,60 @@ func sampleCell(l lock, fault, letters string) *cell {
 	return c
 }
 
-const everyKind = "ok ? OWS F OWS OWS OWS OWS OWS OW OW OW OWR OWSR OWS -"
+const everyKind = "ok ? OWS F O*WS OWS OWS OWS OWS OW OW OW OWR OWSR OWS -"
+
+func TestRowInWords(t *testing.T) {
+	var out strings.Builder
+	terminal{out: &out}.writeRow(sample([2]string{"mine", "ok ? O*W O S -"}), 0)
+	const want = `
+YOUR LOCKS
+
+mine: a lease of 10s (4 histories)
+  two holders, not linearizable  timeout
+  two holders                    crash
+  stale write                    timeout
+  stuck although free            pause
+  not tested                     long-work
+  survives                       plain contention
+`
+	if out.String() != want {
+		t.Error(&out)
+	}
+}
 
 func TestTextFitsItsWidth(t *testing.T) {
-	for width, blocks := range map[int]int{0: 1, 68: 2, 300: 1} {
+	table := sample([2]string{"redis/getset-repaired", everyKind})
+	for _, width := range []int{40, 60, defaultWidth, 200} {
 		var out strings.Builder
-		sample([2]string{"redis/getset-repaired", everyKind}).writeText(&out, width)
-		var cells []string
-		grid, _, _ := strings.Cut(out.String(), "overlap:")
-		_, grid, _ = strings.Cut(grid, "\n\n") // the list of the locks comes first
-		for line := range strings.Lines(grid) {
-			if len(line)-1 > max(width, defaultWidth*(2-blocks)) {
-				t.Errorf("a line has %d columns: %s", len(line)-1, line)
-			}
-			if rest, isRow := strings.CutPrefix(line, "redis/getset-repaired"); isRow && strings.TrimSpace(rest) != "" {
-				cells = append(cells, strings.Join(strings.Fields(rest), " "))
+		terminal{&out, width}.writeRow(table, 0)
+		for line := range strings.Lines(out.String()) {
+			if len(line)-1 > width {
+				t.Errorf("a line has more than %d columns: %s", width, line)
 			}
 		}
-		if len(cells) != blocks || strings.Join(cells, " ") != everyKind {
-			t.Errorf("want all cells on %d lines:\n%s", blocks, &out)
+		if got := strings.Count(out.String(), "server-outage"); got != 3 {
+			t.Errorf("server-outage has %d of its 3 results in %d columns:\n%s", got, width, &out)
 		}
 	}
 }
 
-func TestLongNameKeepsOneBlock(t *testing.T) {
-	var out strings.Builder
-	sample([2]string{"redis/getset-repaired", everyKind + " OWS"}).writeText(&out, 76)
-	_, below, _ := strings.Cut(out.String(), "\nredis/getset-repaired\n")
-	if row, _, _ := strings.Cut(below, "\n"); strings.TrimSpace(row) != everyKind+" OWS" || len(row) > 76 {
-		t.Error(&out)
+// The first row is told before the last one has begun.
+func TestRowsAreToldWhenComplete(t *testing.T) {
+	table := planned(t, 1, []string{"redis/setnx-px", "zk/herd", "zk/polling"}, "long-work")
+	var order, runsThen []int
+	err := table.fill(t.Context(), func(int, int) {}, func(row int) {
+		order, runsThen = append(order, row), append(runsThen, histories(table.rows[row].applicable()))
+		if last := histories(table.rows[2].applicable()); row == 0 && last > 0 {
+			t.Errorf("the last row had %d runs by then", last)
+		}
+	})
+	if err != nil || !slices.Equal(order, []int{0, 1, 2}) {
+		t.Fatal(order, err)
+	}
+	for i, r := range table.rows {
+		if runs := histories(r.applicable()); runs != runsThen[i] || runs == 0 {
+			t.Errorf("row %d was told after %d of %d runs", i, runsThen[i], runs)
+		}
 	}
 }
 

@@ -22,6 +22,7 @@ const pageFigureWidth = 110 * vg.Millimeter
 
 type pageData struct {
 	Theme    template.CSS
+	Intro    string
 	Columns  []pageTerm
 	Rows     []pageRow
 	Legend   []pageLabel
@@ -39,8 +40,16 @@ type pageRow struct {
 	Cells         [][]pageLabel
 }
 
-// pageLabel has the result's word as its class. Link leads to the details of its cell.
+// pageLabel shows a result. Link leads to the details of its cell.
 type pageLabel struct{ Text, Class, Title, Link string }
+
+func (r result) label(link string) pageLabel {
+	class := r.word
+	if r == resultNotLinearizable {
+		class = resultOverlap.word + " not-linearizable"
+	}
+	return pageLabel{Text: r.word, Class: class, Title: r.meaning, Link: link}
+}
 
 type pagePlot struct {
 	Title, Note, Method, Place string
@@ -48,7 +57,7 @@ type pagePlot struct {
 }
 
 func (t *table) writePage(w io.Writer, plots []plot) error {
-	page := pageData{Theme: template.CSS(theme.CSS), Summary: t.summary()}
+	page := pageData{Theme: template.CSS(theme.CSS), Intro: introduction, Summary: t.summary()}
 	for _, failure := range t.failures() {
 		page.Failures = append(page.Failures, visible.Line(failure))
 	}
@@ -68,7 +77,7 @@ func (t *table) writePage(w io.Writer, plots []plot) error {
 		page.Rows = append(page.Rows, shown)
 	}
 	for _, r := range t.legend() {
-		page.Legend = append(page.Legend, pageLabel{Text: r.word, Class: r.word, Title: r.meaning})
+		page.Legend = append(page.Legend, r.label(""))
 	}
 	for _, p := range plots {
 		shown := pagePlot{Title: p.title, Note: p.note, Place: p.place}
@@ -86,8 +95,8 @@ func (t *table) writePage(w io.Writer, plots []plot) error {
 }
 
 func pageLabels(c *cell, id string) (all []pageLabel) {
-	for _, r := range c.results() {
-		all = append(all, pageLabel{Text: r.word, Class: r.word, Title: r.meaning, Link: id})
+	for _, r := range c.shownResults() {
+		all = append(all, r.label(id))
 	}
 	return all
 }

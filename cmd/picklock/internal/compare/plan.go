@@ -26,20 +26,13 @@ func (c *command) plan(cmd *cobra.Command, words []string) (*table, error) {
 		return nil, err
 	}
 	t := &table{seeds: c.flags.Seeds, runs: &campaign.Comparison{Locks: c.flags.In.Locks, Workers: c.flags.Workers}}
-	if c.flags.In.Pkg == nil {
-		t.runs.Workers = withMemoryLimit(t.runs.Workers)
-	}
-	t.drawsPerSeed = drawsPerSeed
-	if len(c.flags.Named)+len(words) == 0 && c.lease == 0 && !cmd.Flags().Changed("seeds") {
-		t.drawsPerSeed = builtInDrawsPerSeed
-	}
 	for _, file := range files {
 		t.columns = append(t.columns, column{Column: file})
 	}
 	if err := c.checkOptions(locks); err != nil {
 		return nil, err
 	}
-	if err := t.probe(cmd.Context(), locks); err != nil {
+	if err := c.probe(cmd, t, locks); err != nil {
 		return nil, err
 	}
 	maker := &cases.Maker{}
@@ -100,7 +93,10 @@ func (t *table) cellFor(l lock, col *column, maker *cases.Maker) (*cell, error) 
 		return nil, fmt.Errorf("%s: %w", s.Word(), err)
 	}
 	c := newCell(l, s.Name)
-	c.lease = s.Lease
+	c.lease, c.search.drawsPerSeed = s.Lease, drawsPerSeed
+	if l.isBuiltInRow() && col.BuiltIn && c.lease == builtInLease && t.seeds.Len() <= defaultSeeds {
+		c.search.drawsPerSeed = builtInDrawsPerSeed
+	}
 	c.groups, err = maker.Groups(col.Column, s, l.Name)
 	if err != nil {
 		return nil, err

@@ -29,11 +29,11 @@ func TestPlottedRates(t *testing.T) {
 	cmd := &cobra.Command{}
 	cmd.SetContext(t.Context())
 	cmd.SetErr(io.Discard)
-	planned, err := c.plan(cmd, []string{"none"})
+	empty, err := c.plan(cmd, []string{"none"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	drawn, err := c.drawPlots(cmd, planned, t.TempDir())
+	drawn, err := c.drawPlots(cmd, empty, t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +43,7 @@ func TestPlottedRates(t *testing.T) {
 	}
 	for _, e := range experiments {
 		i := slices.IndexFunc(drawn, func(p plot) bool { return p.place == e.scenario+"/throughput" })
-		sweep, err := c.sweepOf(e, planned)
+		sweep, err := c.sweepOf(e, empty)
 		if err != nil || i < 0 {
 			t.Fatalf("%s is not drawn: %v", e.scenario, err)
 		}

@@ -4,9 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/tolerance"
 	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -22,41 +27,97 @@ as-deployed: true
 // mostReplicas is as many as a scenario can have.
 const mostReplicas = 5
 
-// probe finds out from one acquire for how many replicas each lock waits, and whether it takes its lease. A lock that
-// waits for all that it finds gets two, as under failover.
-func (t *table) probe(ctx context.Context, locks []lock) error {
-	var trials []trial.Trial
-	refusals := make([]error, len(locks))
-	for i, l := range locks {
-		s, err := l.parse("", []byte(loneAcquire+"replicas: 2"))
+// probe finds out which lease each lock needs, and for how many replicas it waits. The user's locks come first.
+func (c *command) probe(cmd *cobra.Command, t *table, locks []lock) error {
+	for i := range locks {
+		l := &locks[i]
+		if c.lease == 0 && l.family != usersLocks {
+			l.lease = leaseBeside(locks[:i], *l)
+		}
+		r, err := t.acquireAlone(cmd.Context(), *l)
 		if err == nil {
-			err = runner.Check(t.setup(l, s, 1))
+			err = l.learn(r, c.lease != 0)
 		}
 		if err != nil {
-			return fmt.Errorf("%s with a lease of %s: %w", l, quantity.Literal(l.lease), err)
+			return err
 		}
-		trials = append(trials, trial.Trial{Setup: t.setup(l, s, 1), Then: func(r *trial.Result) {
-			refusals[i] = locks[i].learn(r)
-		}})
+		if l.family != usersLocks || !differs(r.TTL, l.lease) {
+			continue
+		}
+		note, err := t.reconcile(cmd.Context(), l, r.TTL, l.defaultLease && c.lease == 0)
+		if err != nil {
+			return err
+		}
+		cli.WriteLine(cmd.ErrOrStderr(), "note: ", note)
 	}
-	err := t.runs.Observe(ctx, func() (next trial.Trial, more bool) {
-		if len(trials) > 0 {
-			next, more, trials = trials[0], true, trials[1:]
-		}
-		return next, more
-	})
-	return cmp.Or(err, cmp.Or(refusals...))
+	return nil
 }
 
-func (l *lock) learn(r *trial.Result) error {
+// leaseBeside gives a built-in lock the lease of the user's locks on its server, if they have only one.
+func leaseBeside(others []lock, builtIn lock) time.Duration {
+	var leases []time.Duration
+	for _, l := range others {
+		if l.family == usersLocks && l.sharesServer(builtIn) && !slices.Contains(leases, l.lease) {
+			leases = append(leases, l.lease)
+		}
+	}
+	if len(leases) != 1 || !isValidLease(leases[0]) {
+		return builtInLease
+	}
+	return leases[0]
+}
+
+// differs is false for a TTL of 0, which stands for none.
+func differs(ttl, lease time.Duration) bool {
+	return ttl > 0 && (ttl-lease).Abs() > tolerance.TTL(lease)
+}
+
+// reconcile deals with a TTL that is not the lease, and says how. A fault of 1.4 leases would miss the end of a longer
+// TTL, and the cell would wrongly be good.
+func (t *table) reconcile(ctx context.Context, l *lock, ttl time.Duration, mayAdopt bool) (note string, err error) {
+	if mayAdopt {
+		adopted := *l
+		adopted.lease = ttl
+		r, err := t.acquireAlone(ctx, adopted)
+		if err != nil {
+			return "", err
+		}
+		if r.Failure == "" && !differs(r.TTL, ttl) { // otherwise it derives its TTL from the machine's lease
+			l.lease = ttl
+			return fmt.Sprintf("%s declares no lease, so it gets the TTL that it sets, %s", l, quantity.Literal(ttl)), nil
+		}
+	}
+	return fmt.Sprintf("%s sets a TTL of %s, but the faults are measured in its lease of %s, so a good cell can be "+
+		"wrong; make the two equal", l, quantity.Literal(ttl), quantity.Literal(l.lease)), nil
+}
+
+// acquireAlone has two replicas, as the column failover has. A lock may wait for all that it finds.
+func (t *table) acquireAlone(ctx context.Context, l lock) (result *trial.Result, err error) {
+	s, err := l.parse("", []byte(loneAcquire+"replicas: 2"))
+	if err == nil {
+		err = runner.Check(t.setup(l, s, 1))
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s with a lease of %s: %w", l, quantity.Literal(l.lease), err)
+	}
+	begun := false
+	err = t.runs.Observe(ctx, func() (trial.Trial, bool) {
+		first := !begun
+		begun = true
+		return trial.Trial{Setup: t.setup(l, s, 1), Then: func(r *trial.Result) { result = r }}, first
+	})
+	return result, cmp.Or(err, ctx.Err())
+}
+
+func (l *lock) learn(r *trial.Result, leaseIsFlag bool) error {
 	l.replicas = r.AwaitedReplicas
 	l.entry.Guarantees.Replicated = l.entry.Guarantees.Replicated || l.replicas > 0
 	switch {
 	case l.replicas > mostReplicas:
 		return fmt.Errorf("%s waits for %d replicas; want at most %d", l, l.replicas, mostReplicas)
-	case l.lease == cmp.Or(l.declaredLease, builtInLease):
+	case !leaseIsFlag || l.lease == cmp.Or(l.declaredLease, builtInLease):
 		return nil
-	case r.FixedLease:
+	case r.FixedLease && (r.TTL == 0 || differs(r.TTL, l.lease)):
 		return cli.Usage("--lease %s: %s keeps its own lease; have it take the machine's, or leave the flag out",
 			quantity.Literal(l.lease), l)
 	case r.Failure != "":

@@ -35,16 +35,20 @@ type schedule struct {
 	table *table
 	ready []trial.Trial
 	err   error
+	// complete has been told of so many rows.
+	complete func(row int)
+	told     int
 }
 
-// fill makes the runs of all cells, and tells how many batches of all it has begun.
-func (t *table) fill(ctx context.Context, progress func(begun, all int)) error {
+// fill makes the runs of all cells. It tells how many batches of all it has begun, and the index of each row, in order,
+// as soon as that is complete.
+func (t *table) fill(ctx context.Context, progress func(begun, all int), complete func(row int)) error {
 	all, begun := 0, 0
 	for b := range t.batches {
 		b.cell.pending++
 		all++
 	}
-	s := &schedule{table: t}
+	s := &schedule{table: t, complete: complete}
 	nextBatch, stop := iter.Pull(t.batches)
 	defer stop()
 	err := t.runs.Observe(ctx, func() (next trial.Trial, more bool) {
@@ -126,8 +130,12 @@ func (s *schedule) await(c *cell, then func(*trial.Result)) func(*trial.Result) 
 
 func (s *schedule) settle(c *cell) {
 	c.pending--
-	if c.pending == 0 {
-		s.searchOn(c)
+	if c.pending > 0 {
+		return
+	}
+	s.searchOn(c)
+	for rows := s.table.rows; s.err == nil && s.told < len(rows) && rows[s.told].complete(); s.told++ {
+		s.complete(s.told)
 	}
 }
 

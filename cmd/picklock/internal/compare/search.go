@@ -13,7 +13,7 @@ import (
 
 const (
 	drawsPerSeed = 10
-	// builtInDrawsPerSeed is for the default table, whose good cells TestDeepSearch has searched much further.
+	// builtInDrawsPerSeed is for the cells of the default table, which TestDeepSearch has searched much further.
 	builtInDrawsPerSeed = 1
 	// numbersPerSeed leaves room for draws that replace others.
 	numbersPerSeed = 1000
@@ -28,7 +28,8 @@ type searchState struct {
 
 	requests []moment.Moment
 	// seeds counts those that have been begun.
-	seeds int
+	seeds        int
+	drawsPerSeed int
 	// breaksOnLongWork says that such work would only be left out.
 	breaksOnLongWork bool
 }
@@ -68,7 +69,7 @@ func (s *schedule) searchOn(c *cell) {
 	}
 	seed := s.table.seeds.At(c.search.seeds)
 	c.search.seeds++
-	for place := range uint64(s.table.drawsPerSeed) {
+	for place := range uint64(c.search.drawsPerSeed) {
 		s.draw(c, seed, seed*numbersPerSeed+place, attemptsPerDraw)
 	}
 }

@@ -31,8 +31,9 @@ func storyOf(outcome *runner.Outcome, a anomaly.Anomaly) story.Story {
 	case anomaly.Overlap:
 		// The verdicts of another process come without their excused overlaps.
 		for _, v := range outcome.Timeline.Check(outcome.Judging) {
-			if v.Property == checker.MutualExclusion && len(v.ExcusedOverlaps) > 0 {
-				excused := v.ExcusedOverlaps[0]
+			i := slices.IndexFunc(v.ExcusedOverlaps, func(e checker.ExcusedOverlap) bool { return coincides(e.Overlap, a) })
+			if v.Property == checker.MutualExclusion && i >= 0 {
+				excused := v.ExcusedOverlaps[i]
 				choice.Violation = excused.Overlap
 				cause = excused.Limitation.Text
 				if excused.Limitation.Name == "no-loss-signal" {
@@ -69,23 +70,26 @@ func unexcused(outcome *runner.Outcome, s story.Story) story.Story {
 	return s.WithoutExcuses()
 }
 
-// uninformedHolder explains an overlap whose first holder had no way to know that its lease was over.
+// uninformedHolder explains an overlap whose first holder had no way to know that its lease was over. It is "" if the
+// lease cannot have been over.
 func uninformedHolder(h *history.History, a anomaly.Anomaly) string {
-	grant := a.Events[0]
+	grant, lease := a.Events[0], h.Header.Lease
 	cause := fmt.Sprintf("%s had held for %s with a lease of %s, and its lock gave it neither a deadline nor a "+
-		"loss signal", grant.Node, quantity.Length(a.From-grant.Time), quantity.Length(h.Header.Lease))
+		"loss signal", grant.Node, quantity.Length(a.From-grant.Time), quantity.Length(lease))
+	if a.From-grant.Time >= lease-tolerance.Clock(lease) {
+		return cause
+	}
 	for _, e := range slices.Backward(h.Events) {
 		if e.Index > grant.Index || e.F != history.Request || e.Node != grant.Node || e.Effect == nil || e.Aside {
 			continue
 		}
-		// The delay explains the overlap only if the lease would otherwise have sufficed.
-		if a.From-grant.Time < h.Header.Lease-tolerance.Clock(h.Header.Lease) && a.From-e.Time >= h.Header.Lease {
-			cause += fmt.Sprintf("; the grant came late, %s after the server had executed its %s",
-				quantity.Length(grant.Time-e.Time), visible.Line(e.Command))
+		if a.From-e.Time < lease {
+			break
 		}
-		break
+		return cause + fmt.Sprintf("; the grant came late, %s after the server had executed its %s",
+			quantity.Length(grant.Time-e.Time), visible.Line(e.Command))
 	}
-	return cause
+	return ""
 }
 
 // outlastedLease explains an overlap whose first holder has worked on beyond its lease; "" for any other violation. In

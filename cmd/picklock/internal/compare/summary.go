@@ -7,31 +7,34 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
-// summary says which faults no lock survives, and what the table is about. It ranks nothing, since the faults are not
+// summary says what the table rests on, and which faults no lock survives. It ranks nothing, since the faults are not
 // equally likely.
-func (t *table) summary() (sentences []string) {
+func (t *table) summary() []string {
+	sentences := []string{"Porcupine checked " + historyCount(t.applicable()) + ".", t.leaseSentence(), t.depthSentence()}
 	if fatal := t.fatalFaults(); len(t.rows) > 1 && fatal != nil {
 		sentences = append(sentences, "No lock here survives "+quantity.Choice(fatal)+".")
 	}
-	sentences = append(sentences, t.leaseSentence(), t.depthSentence())
 	return slices.DeleteFunc(sentences, func(sentence string) bool { return sentence == "" })
 }
 
 // depthSentence is "" if no good cell has drawn cases.
 func (t *table) depthSentence() string {
-	cells, runs := 0, 0
+	cells, runs, drawn := 0, 0, 0
 	for _, c := range t.applicable() {
 		if c.survived() && c.search.Search != nil {
 			cells++
-			runs += c.drawnRuns()
+			runs += c.runs
+			drawn += c.drawnRuns()
 		}
 	}
 	if cells == 0 {
 		return ""
 	}
+	average := func(sum int) int { return (sum + cells/2) / cells }
 	deeper := 5 * max(t.seeds.Len(), defaultSeeds)
-	return fmt.Sprintf("A good cell has passed about %s; --seeds 1-%d tries %d.",
-		quantity.Plural((runs+cells/2)/cells, "drawn case"), deeper, deeper*drawsPerSeed)
+	return fmt.Sprintf("A good result is no proof: on average it rests on %s of enumerated cases and %d of random ones, "+
+		"and --seeds 1-%d draws %d.", quantity.Plural(average(runs-drawn), "run"), average(drawn), deeper,
+		deeper*drawsPerSeed)
 }
 
 // fatalFaults are those that broke every lock to which they apply.

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
-	"github.com/picklock-dev/picklock/internal/anomaly"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -17,8 +16,6 @@ type table struct {
 	rows    []row // those of one family stand together
 	seeds   scenarios.Seeds
 	runs    *campaign.Comparison
-
-	drawsPerSeed int
 }
 
 type column struct {
@@ -36,8 +33,20 @@ func (r row) applicable() []*cell {
 	return slices.DeleteFunc(slices.Clone(r.cells), func(c *cell) bool { return c == nil })
 }
 
+// histories counts those behind the cells. Porcupine has checked each.
+func histories(cells []*cell) (sum int) {
+	for _, c := range cells {
+		sum += c.runs
+	}
+	return sum
+}
+
+func (r row) complete() bool {
+	return !slices.ContainsFunc(r.applicable(), func(c *cell) bool { return c.pending > 0 })
+}
+
 // withinLeaseNote is said of a row whose lock cannot be held for longer.
-const withinLeaseNote = "only work within a lease"
+const withinLeaseNote = "for work shorter than a lease"
 
 func (r row) withinLease() bool {
 	return slices.ContainsFunc(r.applicable(), func(c *cell) bool { return c.withinLease })
@@ -70,54 +79,7 @@ func (t *table) heading(i int) string {
 	if i > 0 && t.rows[i-1].lock.family == t.rows[i].lock.family {
 		return ""
 	}
-	return familyHeadings[t.rows[i].lock.family]
-}
-
-// result is one thing that a cell can say.
-type result struct {
-	word    string
-	letter  string // in place of the word where there is little room
-	meaning string
-	kind    anomaly.Kind // if it is one
-}
-
-var (
-	resultOK      = result{word: "ok", letter: "ok", meaning: "none of these happened in any case that was tried"}
-	resultOverlap = result{"overlap", "O", "two clients relied on the lock at once", anomaly.Overlap}
-	resultStale   = result{"stale", "W", "the resource accepted a write of a former holder", anomaly.StaleWrite}
-	resultStuck   = result{"stuck", "S", "a client could not get the free lock after the faults", anomaly.Stuck}
-	resultRefused = result{"refused", "R", "the resource rejected the token of the rightful holder", anomaly.Refused}
-	resultFailed  = result{word: "failed", letter: "F", meaning: "a run did not finish"}
-
-	resultFenced  = result{"fenced", "fe", "ok, but only the resource's token check stopped a late write", ""}
-	resultGivesUp = result{"gives up", "gu", "ok, but without any fault the holder had to give up its work", ""}
-
-	resultNotTested = result{"not tested", "?", "no fault hit a contended lock that works without it", ""}
-	resultElsewhere = result{word: "-", letter: "-", meaning: "the fault is for the other kind of server"}
-
-	goodResults    = []result{resultOK, resultFenced, resultGivesUp}
-	anomalyResults = []result{resultOverlap, resultStale, resultStuck, resultRefused}
-)
-
-func wordsOf(results []result) (words []string) {
-	for _, r := range results {
-		words = append(words, r.word)
-	}
-	return words
-}
-
-// legend lists the anomalies, and the other results that the table has.
-func (t *table) legend() []result {
-	used := map[result]bool{}
-	for _, r := range t.rows {
-		for _, c := range r.cells {
-			for _, result := range c.results() {
-				used[result] = true
-			}
-		}
-	}
-	others := append(slices.Clone(goodResults), resultFailed, resultNotTested, resultElsewhere)
-	return append(slices.Clone(anomalyResults), slices.DeleteFunc(others, func(r result) bool { return !used[r] })...)
+	return families[t.rows[i].lock.family].heading
 }
 
 // failures says why runs did not finish, once for each lock and reason.

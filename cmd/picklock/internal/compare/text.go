@@ -6,177 +6,141 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode/utf8"
 
-	texttable "github.com/picklock-dev/picklock/internal/base/table"
+	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
-const defaultWidth = 80
+const (
+	defaultWidth = 80
+	// leastListWidth is the room that the faults need beside their result.
+	leastListWidth = 24
+)
 
-// textColumn has a line for each row of the table.
-type textColumn struct {
-	name  string
-	lines []string
-	width int // with the gap that follows
+const introduction = "Each lock meets the same faults in a simulation. Porcupine checks every history for mutual " +
+	"exclusion: did two clients hold the lock at once? If so, it also checks linearizability: can a correct lock " +
+	"whose lease ran out have given these grants?"
+
+// terminal lists what is wrong with each lock, in words.
+type terminal struct {
+	out   io.Writer
+	width int // 0 for the default
 }
 
-func newTextColumn(name string, lines []string, gap int) textColumn {
-	c := textColumn{name: name, lines: lines}
-	for _, line := range lines {
-		c.width = max(c.width, utf8.RuneCountInString(line)+gap)
-	}
-	return c
-}
-
-// writeText writes the table for a terminal of some width; 0 is the default.
-func (t *table) writeText(out io.Writer, width int) {
-	width = cmp.Or(width, defaultWidth)
-	names := newTextColumn("", t.shortNames(), 1)
-	for i, r := range t.rows {
-		fmt.Fprintf(out, "%-*s %s\n", names.width, names.lines[i], strings.Join(t.notes(r), "; "))
-	}
-	fmt.Fprintln(out)
-	if wide := t.textColumns(true); fitting(wide, width-names.width) == len(wide) {
-		header := strings.Repeat(" ", names.width)
-		for _, c := range wide {
-			header += fmt.Sprintf("%-*s", c.width, c.name)
-		}
-		fmt.Fprintln(out, strings.TrimRight(header, " "))
-		t.writeRows(out, names, wide)
-	} else {
-		t.writeNarrow(out, names, width)
-	}
-	for _, r := range t.legend() {
-		if r.letter != r.word {
-			r.meaning = r.word + ": " + r.meaning
-		}
-		fmt.Fprintf(out, "%-2s  %s\n", r.letter, r.meaning)
-	}
-	for i, sentence := range append(t.summary(), t.failures()...) {
-		if i == 0 {
-			fmt.Fprintln(out)
-		}
-		texttable.Wrap(out, "", "  ", visible.Line(sentence))
-	}
-}
-
-// shortNames gives a lock only its options if it stands below the same lock without them.
-func (t *table) shortNames() (names []string) {
-	plain := ""
-	for _, r := range t.rows {
-		name := r.lock.String()
-		if options, same := strings.CutPrefix(name, plain+":"); same && r.lock.Name == plain {
-			name = "  with " + options
+// wrap joins the parts with spaces, and breaks lines only between them.
+func (w terminal) wrap(first, rest string, parts []string) {
+	line := first + parts[0]
+	for _, part := range parts[1:] {
+		if utf8.RuneCountInString(line+" "+part) > cmp.Or(w.width, defaultWidth) {
+			fmt.Fprintln(w.out, line)
+			line = rest + part
 		} else {
-			plain = name
+			line += " " + part
 		}
-		names = append(names, visible.Line(name))
 	}
-	return names
+	fmt.Fprintln(w.out, line)
 }
 
-// textColumns are as wide as their cells, or also as their names.
-func (t *table) textColumns(wide bool) (columns []textColumn) {
-	for i, c := range t.columns {
-		lines := make([]string, len(t.rows))
-		for k, r := range t.rows {
-			for _, result := range r.cells[i].results() {
-				lines[k] += result.letter
+func (w terminal) paragraph(text, indent string) {
+	w.wrap("", indent, strings.Fields(visible.Line(text)))
+}
+
+func (w terminal) writeRow(t *table, i int) {
+	r := t.rows[i]
+	fmt.Fprintln(w.out)
+	if heading := t.heading(i); heading != "" {
+		fmt.Fprintf(w.out, "%s\n\n", strings.ToUpper(heading))
+	}
+	title := r.lock.String()
+	if notes := t.notes(r); notes != nil {
+		title += ": " + strings.Join(notes, "; ")
+	}
+	count := "(" + historyCount(r.applicable()) + ")"
+	w.wrap("", "    ", append(strings.Fields(visible.Line(title)), count))
+	for _, result := range allResults {
+		var faults []string
+		for k, c := range r.cells {
+			if slices.Contains(c.shownResults(), result) {
+				faults = append(faults, t.columns[k].phrase()+",")
 			}
 		}
-		if wide {
-			columns = append(columns, newTextColumn(c.name, append(lines, c.name), 2))
-		} else {
-			columns = append(columns, newTextColumn(c.name, lines, 1))
+		if faults != nil {
+			faults[len(faults)-1] = strings.TrimSuffix(faults[len(faults)-1], ",")
+			w.writeResult(result, faults)
 		}
-	}
-	return columns
-}
-
-// fitting counts the first columns for which there is room. The last needs no gap.
-func fitting(columns []textColumn, room int) int {
-	for i, c := range columns {
-		room -= c.width
-		if room < -1 {
-			return i
-		}
-	}
-	return len(columns)
-}
-
-// writeNarrow names the columns on a staircase. It needs several blocks only if the cells alone are too wide.
-func (t *table) writeNarrow(out io.Writer, names textColumn, width int) {
-	const corner = " -+"
-	// A few long names get a line of their own, if the table then fits into one block.
-	const leastNameWidth = 16
-	room := width + 1
-	for _, c := range t.textColumns(false) {
-		room -= c.width
-	}
-	if room >= leastNameWidth {
-		names.width = min(names.width, room)
-	}
-	for columns := t.textColumns(false); len(columns) > 0; {
-		end := 0
-		for _, c := range columns { // each name must fit to the left of its column
-			names.width = max(names.width, len(c.name+corner)-1-end)
-			end += c.width
-		}
-		block := columns[:max(fitting(columns, width-names.width), 1)]
-		columns, end = columns[len(block):], names.width
-		for _, c := range block {
-			end += c.width
-		}
-		bars := ""
-		for _, c := range slices.Backward(block) {
-			end -= c.width
-			gap := strings.Repeat(" ", c.width-1)
-			fmt.Fprintln(out, strings.TrimRight(fmt.Sprintf("%*s%s%s", end+1, c.name+corner, gap, bars), " "))
-			bars = "|" + gap + bars
-		}
-		t.writeRows(out, names, block)
 	}
 }
 
-func (t *table) writeRows(out io.Writer, names textColumn, columns []textColumn) {
-	for i := range t.rows {
-		if heading := t.heading(i); heading != "" {
-			fmt.Fprintf(out, "%s:\n", heading)
-		}
-		var line strings.Builder
-		name := names.lines[i]
-		if utf8.RuneCountInString(name) >= names.width {
-			fmt.Fprintln(out, name)
-			name = ""
-		}
-		fmt.Fprintf(&line, "%-*s", names.width, name)
-		for _, c := range columns {
-			fmt.Fprintf(&line, "%-*s", c.width, c.lines[i])
-		}
-		fmt.Fprintln(out, strings.TrimRight(line.String(), " "))
+func (w terminal) writeResult(r result, faults []string) {
+	head := fmt.Sprintf("  %-*s  ", len(resultNotLinearizable.phrase), r.phrase)
+	if cmp.Or(w.width, defaultWidth)-len(head) < leastListWidth {
+		fmt.Fprintln(w.out, strings.TrimRight(head, " "))
+		head = "    "
 	}
-	fmt.Fprintln(out)
+	w.wrap(head, strings.Repeat(" ", len(head)), faults)
 }
 
-func (c *command) sayWritten(out io.Writer, t *table, folder string) {
-	page := "the table and its counterexamples"
-	if c.plots {
-		page = "the table, its counterexamples and the plots"
+// phrase names a column in a list, where "survives none" would say the opposite of what is meant.
+func (c column) phrase() string {
+	if c.Word == cases.Prefix+"none" {
+		return "plain contention"
 	}
-	fmt.Fprintf(out, "\nwritten to %s:\n  %-12s  %s\n  %-12s  the table, also as .md, .pdf, .png and .svg\n",
-		visible.Line(folder), pageFile, page, tableName+".csv")
-	fmt.Fprintf(out, "  %-12s  for how long each fault blocks each lock\n", downtimeName+".png")
-	for _, cell := range t.applicable() {
+	return c.name
+}
+
+func (w terminal) writeSummary(t *table) {
+	fmt.Fprintln(w.out)
+	w.paragraph(strings.Join(t.summary(), " "), "")
+	for _, failure := range t.failures() {
+		w.paragraph(failure, "  ")
+	}
+}
+
+// writeEnd says what to look at next. replay gives the command that repeats the run in a directory.
+func (w terminal) writeEnd(t *table, folder string, replay func(dir string) string) {
+	if c, saved := t.featuredCounterexample(); c != nil {
+		sentence := fmt.Sprintf("Replay a counterexample, such as that of %s under %s:", c.lock, c.fault)
+		if saved.pattern == mechanism.LoserEnters.Ref {
+			sentence = fmt.Sprintf("The GETSET race gave %s two holders under %s: %s. Replay it:", c.lock, c.fault,
+				mechanism.LoserEnters.About)
+		}
+		fmt.Fprintln(w.out)
+		w.paragraph(sentence, "")
+		fmt.Fprintf(w.out, "  %s\n", replay(filepath.Join(folder, saved.place)))
+	}
+	fmt.Fprintf(w.out, "\nOpen the page:\n  %s\n", visible.Line(filepath.Join(folder, pageFile)))
+}
+
+// featuredCounterexample is the GETSET race if it was found, best in the column that is made for it. Otherwise it is
+// the first counterexample, and the cell is nil if there is none.
+func (t *table) featuredCounterexample() (featured *cell, saved counterexample) {
+	best := 0
+	for _, c := range t.applicable() {
 		for _, r := range anomalyResults {
-			if saved := cell.saved[r]; saved.place != "" {
-				fmt.Fprintf(out, "replay a counterexample, such as:\n  %s\n",
-					c.flags.In.Again("replay", filepath.Join(folder, saved.place)))
-				return
+			rank := 1
+			if c.saved[r].pattern == mechanism.LoserEnters.Ref && r == resultOverlap {
+				rank++
+				if c.fault == "expiry-race" {
+					rank++
+				}
+			}
+			if c.saved[r].place != "" && rank > best {
+				best, featured, saved = rank, c, c.saved[r]
 			}
 		}
 	}
+	return featured, saved
+}
+
+func historyCount(cells []*cell) string {
+	if n := histories(cells); n != 1 {
+		return strconv.Itoa(n) + " histories"
+	}
+	return "1 history"
 }
 
 func firstLine(text string) string {

@@ -1,14 +1,43 @@
 package source
 
 import (
+	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/guest"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 )
+
+// refuseGuestDirectory names the files that could be meant by a directory without Go.
+func refuseGuestDirectory(dir string) error {
+	const mostNamed = 5
+	entries, _ := os.ReadDir(dir) // an import path is no directory
+	var files []string
+	for _, entry := range entries {
+		path := filepath.Join(dir, entry.Name())
+		if filepath.Ext(path) == ".go" {
+			return nil
+		}
+		if guest.Handles(path) {
+			files = append(files, visible.Shell(path))
+		}
+	}
+	if len(files) == 0 {
+		return nil
+	}
+	if len(files) > mostNamed {
+		files = append(files[:mostNamed], "another")
+	}
+	return fmt.Errorf("it has no Go files; name the file of your lock in place of the directory: %s",
+		quantity.Choice(files))
+}
 
 // guestFlags are the flags for a file of --in that is not Go.
 type guestFlags struct{ guest.File }

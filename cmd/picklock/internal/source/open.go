@@ -29,6 +29,9 @@ var errBudget = &guest.LoadError{Message: "the budget ended while the file was l
 // open registers the locks of --in, in whichever language they are, and says so if that takes a while.
 func (in *LockSource) open(cmd *cobra.Command, guests *guestFlags) (err error) {
 	var messages bytes.Buffer // they would get into the line of progress
+	if err := refuseGuestDirectory(in.Pkg.Name); err != nil {
+		return err
+	}
 	if p := save.NewProgress(cmd.ErrOrStderr(), ""); guest.Handles(in.Pkg.Name) {
 		p.While("loading "+in.Pkg.Name, func() { err = in.openGuest(cmd, guests, &messages) })
 	} else {

@@ -35,9 +35,10 @@ var Names = []string{
 type Column struct {
 	Word string // how the user names it
 	Text []byte
+	// BuiltIn says that it is one of Names.
+	BuiltIn bool
 
-	builtIn bool
-	forms   []form
+	forms []form
 }
 
 // BuiltIn returns the scenarios of the built-in columns.
@@ -93,7 +94,7 @@ func read(word string) (c *Column, err error) {
 	c = &Column{Word: word}
 	switch name := strings.TrimPrefix(word, Prefix); {
 	case slices.Contains(Names, name):
-		c.Word, c.Text, c.builtIn = Prefix+name, embedded(name), true
+		c.Word, c.Text, c.BuiltIn = Prefix+name, embedded(name), true
 	case IsCase(name):
 		c.Text, err = File(name)
 	case !strings.ContainsAny(word, `./\`):

@@ -66,7 +66,7 @@ func (m *Maker) Groups(c *Column, fitted *scenarios.Scenario, lock string) (all 
 			continue
 		}
 		groups, err := m.groupsOf(plain, f)
-		if err == nil && !c.builtIn {
+		if err == nil && !c.BuiltIn {
 			err = validate(groups)
 		}
 		if err != nil {
