@@ -180,7 +180,7 @@ func (m *Machine) Redises(change ...func(*redis.Options)) []*redis.Client {
 		for _, f := range change {
 			f(options)
 		}
-		client := redis.NewClient(options)
+		client := runner.NewRedisClient(m.env.Context, options)
 		m.Cleanup(func() { _ = client.Close() })
 		clients = append(clients, client)
 	}

@@ -35,6 +35,10 @@ type Scenario struct {
 	AsDeployed bool
 	// StaggerFailures keeps the connections of a built-in Redis lock from failing in the same instant.
 	StaggerFailures bool
+	// RealTiming has TCP back off after a silent cut, and the threads of a frozen ZooKeeper race when it resumes.
+	RealTiming bool
+	// IdleConnections is how many each go-redis client that picklock makes has in its pool from the start.
+	IdleConnections int
 
 	// Cases, unless it is empty, has each seed draw the workload, the faults and the settings.
 	Cases Cases

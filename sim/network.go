@@ -65,6 +65,7 @@ type Message struct {
 	numbered  bool   // Args, Reply and Number are set
 	asked     bool   // the taps have been asked at the point where it is
 	heldSince int64  // simulated time at which it was held back by a pause
+	cutSince  int64  // simulated time at which it was held back by a cut
 	cause     uint64 // entry of the trace
 	said      uint64 // see sum; 0 = not asked yet
 	command   string // see Command; "" = not asked yet
@@ -199,6 +200,9 @@ func (l *Link) Heal() {
 func (l *Link) release() {
 	held := l.held
 	l.held = nil
+	if !l.cut && l.from.world.config.BackOff {
+		awaitRetransmission(held)
+	}
 	for _, m := range held {
 		l.from.world.travel(l, m)
 	}
@@ -370,6 +374,7 @@ func (w *World) travel(l *Link, m *Message) {
 		w.drop(m, "the connection is half-open")
 		return
 	case l.cut:
+		m.cutSince = now
 		l.held = append(l.held, m)
 		w.tell(FateCut, m)
 		return

@@ -34,6 +34,7 @@ type Node struct {
 	process      *Process   // the current incarnation
 	incarnations []*Process // it and the earlier ones of which goroutines may be left; guarded by World.mutex
 	onRestart    func(*Process)
+	onResume     func()
 
 	paused   bool
 	crashed  bool
@@ -179,6 +180,9 @@ func (n *Node) Resume() {
 		m.from.postpone(w.now.Load() - m.heldSince)
 		w.transmit(m)
 	}
+	if n.onResume != nil && !n.crashed && !n.paused { // a Tap may have stopped it again
+		n.onResume()
+	}
 	for _, e := range deferred {
 		if n.crashed {
 			w.discard(e) // by a Tap on what was sent just now
@@ -189,6 +193,9 @@ func (n *Node) Resume() {
 		w.queue.push(e)
 	}
 }
+
+// OnResume has a function called at the end of each pause, before anything reaches the machine that waited for it.
+func (n *Node) OnResume(resumed func()) { n.onResume = resumed }
 
 // Crash ends the machine's current incarnation at once. Its connections are cut; peers see a reset unless silent. Its
 // goroutines are unwound: blocked calls return ErrCrashed, timers fire, Sleep does not return. Nothing that they do

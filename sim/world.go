@@ -44,6 +44,9 @@ type Config struct {
 	// LinuxTCP keeps the keep-alive probes of a Proxy from ending a connection that has unacknowledged data, and lets
 	// them notice a peer that has lost its power.
 	LinuxTCP bool
+	// BackOff has each connection resend what a cut has held back when its own retransmission timer fires. Otherwise
+	// everything goes on at the end of the cut.
+	BackOff bool
 }
 
 // World is one simulated world. All methods are for the goroutine that Run gave it to (the engine's goroutine: the

@@ -15,10 +15,6 @@ func leased() *script {
 	return s
 }
 
-func (s *script) granted(at time.Duration, p int) *script {
-	return s.add(at, p, history.OK, history.Acquire, history.Event{Count: 1})
-}
-
 func (s *script) crash(at time.Duration, p int) *script { return s.info(at, p, history.Crash) }
 
 func TestLinearizability(t *testing.T) {

@@ -34,8 +34,11 @@ type Result struct {
 	Failure string `json:",omitempty"`
 	// Faults counts those that were injected, and Events is the length of the history.
 	Faults, Events int
-	// Oversleep is that of the setup that gave this result.
+	// Steps counts the events of the simulator, of which a trace has several lines each.
+	Steps uint64
+	// Oversleep is that of the setup that gave this result, and Overslept says that it made a waiter late.
 	Oversleep runner.Oversleep
+	Overslept bool `json:",omitempty"`
 
 	Moments         []moment.Moment `json:",omitempty"`
 	AwaitedReplicas int             `json:",omitempty"`
@@ -58,7 +61,7 @@ func Read(setup *runner.Setup, o *runner.Outcome, stage int) *Result {
 	r := &Result{
 		LongestOverlap: report.LongestOverlap, Events: len(h.Events), Oversleep: setup.Oversleep, Moments: o.Moments,
 		AwaitedReplicas: o.AwaitedReplicas, FixedLease: o.FixedLease, Failure: failure(h), Cost: costOf(h, &report),
-		TTL: o.TTL, NotLinearizable: report.Linearizability().Violation != nil,
+		TTL: o.TTL, Steps: o.Events, Overslept: o.Oversleep.After > 0, NotLinearizable: report.Linearizability().Violation != nil,
 	}
 	for _, a := range report.Anomalies {
 		r.Anomalies = append(r.Anomalies, a.Kind)

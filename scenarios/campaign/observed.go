@@ -1,11 +1,9 @@
 package campaign
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/internal/anomaly"
 	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -57,25 +55,11 @@ func (p performer) parse(text string) (s *scenarios.Scenario, err error) {
 	return p.scenarios[text], err
 }
 
-// observe makes an unchecked run. A lock is not blamed for a waiter that overslept, so a stuck run is repeated with
-// waiters that are on time after the heal. The result is nil if the outcome has an error.
+// observe makes an unchecked run. The result is nil if the outcome has an error.
 func (p performer) observe(setup runner.Setup, stage int) (*runner.Outcome, *trial.Result) {
 	outcome := p.attempt(setup)
 	if outcome.Err != nil {
 		return outcome, nil
 	}
-	seen := trial.Read(&setup, outcome, stage)
-	if slices.Contains(seen.Anomalies, anomaly.Stuck) && outcome.Oversleep.After > 0 && !setup.Oversleep.UntilHeal {
-		setup.Oversleep.UntilHeal = true
-		return p.observe(setup, stage)
-	}
-	// A lock that counts its lease from its first attempt can give up only because it overslept.
-	if seen.CutShort && seen.Faults == 0 && outcome.Oversleep.After > 0 && setup.Oversleep != setup.Oversleep.Sparing() {
-		setup.Oversleep = setup.Oversleep.Sparing()
-		_, punctual := p.observe(setup, stage)
-		if punctual != nil && punctual.Counts && !punctual.CutShort {
-			seen.Cost = punctual.Cost
-		}
-	}
-	return outcome, seen
+	return outcome, trial.Read(&setup, outcome, stage)
 }

@@ -106,7 +106,7 @@ func (r *run) execute(t *testing.T) *recording {
 		Seed: r.setup.Seed, Trace: r.setup.Trace, Latency: r.scenario.Latency, Preparation: preparation,
 		RuntimeTimers: r.setup.Transport == Wire, Taps: []sim.Tap{r.tap}, Contain: r.policy.contain,
 		CoalesceReads: r.scenario.Reads == scenarios.CoalescedReads, IgnoreBlocked: r.turn != nil,
-		LinuxTCP: r.scenario.AsDeployed,
+		LinuxTCP: r.scenario.AsDeployed, BackOff: r.scenario.RealTiming,
 	}
 	if r.explore(&config); r.schedule != nil {
 		config.Scheduler = r.schedule

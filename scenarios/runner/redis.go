@@ -215,7 +215,10 @@ func (c *client) redis(machine string, dial dialFunc) (server impl.Redis, open f
 	options := RedisOptions(c.machineContext(), dial, machine+redisPort)
 	wire := goredis.NewClient(options)
 	context.AfterFunc(c.process.Context(), func() { _ = wire.Close() }) // or it goes on dialing a server that is gone
-	return redislock.FromGoRedis(wire), func(ctx context.Context) { _ = wire.Ping(ctx).Err() }
+	return redislock.FromGoRedis(wire), func(ctx context.Context) {
+		_ = wire.Ping(ctx).Err()
+		fillPool(c.machineContext(), wire)
+	}
 }
 
 // directRedis makes the direct transport an impl.RedisSubscriber.

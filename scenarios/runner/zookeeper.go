@@ -62,8 +62,13 @@ func (z *zooKeeper) build() {
 			z.ensemble.RenewByPingOnly()
 		}
 		z.allowHandshake()
-	} else if r.scenario.AsDeployed {
+	} else if r.scenario.AsDeployed && !r.scenario.RealTiming {
 		z.machine.ExpireFirst()
+	}
+	if r.scenario.RealTiming {
+		for _, machine := range z.machines {
+			machine.RaceOnResume(r.setup.Seed)
+		}
 	}
 }
 

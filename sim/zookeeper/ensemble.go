@@ -124,6 +124,8 @@ type member struct {
 	leads     bool
 	followers []*side // of one that looks, those that would have it lead
 	syncs     []await // who waits until the log has been carried out so far
+	// leadsUntil is the reading of its clock before which it does not look at its quorum, see RaceOnResume.
+	leadsUntil time.Duration
 
 	leader   *side         // nil = it has none, and has asked nobody to be it
 	joined   bool          // who was asked has agreed
@@ -166,6 +168,7 @@ func (m *member) beat() {
 		}
 	}
 	switch {
+	case m.lingers():
 	case m.leads && !m.isMajority(len(m.followers)+1), m.follows() && silent(m.leader, m.ensemble.syncLimit):
 		m.stop()
 	case m.leader != nil && !m.joined && silent(m.leader, 1):
@@ -208,7 +211,8 @@ func (m *member) look() {
 	m.leader.tell(fmt.Sprintf("join epoch %d, log %d", epoch, length), func() {
 		better := other.lastEpoch() > epoch || other.lastEpoch() == epoch &&
 			(len(other.log) > length || len(other.log) == length && other.rank < m.rank)
-		if other.leads && epoch <= other.epoch || better && !other.follows() && other.Elapsed() >= other.abstains {
+		agrees := other.leads && epoch <= other.epoch || better && !other.follows() && other.Elapsed() >= other.abstains
+		if agrees && !other.lingers() { // nobody follows a leader without a quorum of votes
 			other.accept(at)
 		} else {
 			at.close()

@@ -178,7 +178,13 @@ func (s *Server) tick() {
 func (s *Server) ExpireFirst() { s.expiresFirst = true }
 
 func (s *Server) catchUp() {
-	if s.expiresFirst && s.member == nil && s.cancel != nil && s.due < s.now().Elapsed {
+	if s.expiresFirst && s.member == nil {
+		s.expireOverdue()
+	}
+}
+
+func (s *Server) expireOverdue() {
+	if s.cancel != nil && s.due < s.now().Elapsed {
 		s.stopTimer()
 		s.tick()
 	}

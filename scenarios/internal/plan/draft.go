@@ -52,7 +52,8 @@ func Concrete(s *scenarios.Scenario, g impl.Guarantees, seed uint64) (*scenarios
 	if err != nil {
 		return nil, nil, fmt.Errorf("scenario %s: %w", s.Name, err)
 	}
-	d.BlackBox, d.AsDeployed = s.BlackBox, s.AsDeployed // the workload may be that of another scenario
+	// The workload may be that of another scenario.
+	d.BlackBox, d.AsDeployed, d.RealTiming = s.BlackBox, s.AsDeployed, s.RealTiming
 	d.Text = d.YAML()
 	return d.Scenario, d.added, nil
 }

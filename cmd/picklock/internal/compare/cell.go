@@ -30,6 +30,12 @@ type cell struct {
 	// overlap that is not linearizable comes before any other.
 	witnesses map[result][]witness
 	saved     map[result]counterexample
+	// longestIdle is measured in the enumerated cases, with punctual waiters. In a drawn case it would only measure the
+	// drawn length. lateWaits are the runs with late waiters in which it seemed longest.
+	longestIdle time.Duration
+	lateWaits   []witness
+	// repeated says that the last stage has begun, see repeatOnTime.
+	repeated bool
 }
 
 // tally counts the runs of a cell or of a case.
@@ -41,7 +47,6 @@ type tally struct {
 	notLinearizable int
 	// fenced and cutShort count the runs with that cost, and gaveUp those that were cut short without a fault.
 	fenced, cutShort, gaveUp int
-	longestIdle              time.Duration
 	// leftOut counts the groups and the drawn cases that were bad without their fault.
 	leftOut int
 }
@@ -62,6 +67,8 @@ type witness struct {
 
 	group int
 	seed  uint64
+	// punctual says that its case and seed have the result with punctual waiters too.
+	punctual bool
 }
 
 // mostWitnesses leaves others to try if the simplest run does not repeat.
@@ -95,17 +102,21 @@ func (c *cell) leaveOut(tried *triedCase) {
 func (c *cell) add(tried *triedCase, of cases.Case, seed uint64, r *trial.Result) {
 	c.count(r)
 	tried.count(r)
-	for _, bad := range badResultsOf(r) {
-		all := append(slices.Clone(c.witnesses[bad]), witness{of, r, tried.group, seed})
+	for _, shown := range resultsToShow(r) {
+		all := append(slices.Clone(c.witnesses[shown]), witness{Case: of, Result: r, group: tried.group, seed: seed})
 		slices.SortFunc(all, func(a, b witness) int {
-			if bad == resultOverlap && a.NotLinearizable != b.NotLinearizable {
+			if shown == resultOverlap && a.NotLinearizable != b.NotLinearizable {
 				return ahead(a.NotLinearizable)
 			}
-			return cmp.Or(a.Faults-b.Faults, a.group-b.group, a.Events-b.Events, cmp.Compare(a.seed, b.seed),
-				cmp.Compare(a.Name, b.Name))
+			return simplerFirst(a, b)
 		})
-		c.witnesses[bad] = all[:min(len(all), mostWitnesses)]
+		c.witnesses[shown] = all[:min(len(all), mostWitnesses)]
 	}
+}
+
+func simplerFirst(a, b witness) int {
+	return cmp.Or(a.Faults-b.Faults, a.group-b.group, a.Events-b.Events, cmp.Compare(a.seed, b.seed),
+		cmp.Compare(a.Name, b.Name))
 }
 
 // ahead is the result of a comparison whose first or second item comes first.
@@ -134,16 +145,25 @@ func (t *tally) count(r *trial.Result) {
 }
 
 func (t *tally) countCost(r *trial.Result) {
-	t.longestIdle = max(t.longestIdle, r.LongestIdle)
 	if r.Fenced && !slices.Contains(r.Anomalies, anomaly.Refused) {
 		t.fenced++
 	}
 	if r.CutShort {
 		t.cutShort++
 	}
-	if r.CutShort && r.Faults == 0 {
+	if givesUp(r) {
 		t.gaveUp++
 	}
+}
+
+func givesUp(r *trial.Result) bool { return r.Counts && r.CutShort && r.Faults == 0 }
+
+// resultsToShow are those for which a run can be a witness.
+func resultsToShow(r *trial.Result) []result {
+	if givesUp(r) {
+		return append(badResultsOf(r), resultGivesUp)
+	}
+	return badResultsOf(r)
 }
 
 func badResultsOf(r *trial.Result) (all []result) {

@@ -30,7 +30,13 @@ type counterexample struct {
 	headline string
 	pattern  string   // the number of its bug pattern, if it has one
 	verdicts []string // Porcupine's, on an overlap
+	late     bool     // it needs late waiters
 }
+
+const (
+	alsoOnTime = "The same case has this result with punctual waiters too."
+	onlyLate   = "This result needs late waiters: its simplest cases did not have it with punctual ones."
+)
 
 // mostReruns is how many runs are made to see an anomaly again. A lock that is not deterministic may need several.
 const mostReruns = 10
@@ -132,6 +138,14 @@ func reproduction(setup runner.Setup, outcome *runner.Outcome, r result, w witne
 	a := verdicts.shown(report.Anomalies[i])
 	run.Run, run.pattern = runOf(setup, outcome, a)
 	run.Result, run.name, run.headline = r.word, w.Name, run.Story.Headline
+	if w.Overslept {
+		run.late = !w.punctual
+		line := alsoOnTime
+		if run.late {
+			line = onlyLate
+		}
+		run.Story.Sections = append(run.Story.Sections, story.Section{Title: "on time", Lines: []string{line}})
+	}
 	if r == resultOverlap {
 		run.verdicts = verdicts.sentences()
 		verdicts.addToRun(&run.Run)

@@ -85,6 +85,9 @@ func (c *cell) finding(r result) pageFinding {
 		return address.String()
 	}
 	f.Case, f.Headline, f.Link = c.fault+"/"+saved.name, saved.headline, link(cli.ReportFile)
+	if saved.late {
+		f.Headline += " " + onlyLate
+	}
 	if r == resultOverlap {
 		f.Verdicts, f.Visualization = saved.verdicts, link(visualizationFile)
 	}

@@ -15,12 +15,12 @@ const downtimeNote = `The longest time, in seconds, for which a fault kept healt
 	`that nobody used. Only enumerated cases count, whose faults last equally long for all locks. ` +
 	`A darker cell is a larger part of the lease. ` +
 	`"cut": a holder lost its hold before its work was done. "unsafe": the cell has an overlap or a stale write. ` +
-	`"stuck": some client could not get the free lock after the faults.`
+	`"stuck": `
 
 // downtime is the figure of what each cell costs.
 func (t *table) downtime() *chart.Matrix {
 	m := t.matrixOf((*cell).downtimeLabels)
-	m.Note = downtimeNote + " " + t.leaseSentence()
+	m.Note = downtimeNote + resultStuck.meaning + ". " + t.leaseSentence()
 	m.Data = [][]string{{"lock", "fault", "longest_idle_seconds", "cut_short", "stuck", "lease_seconds"}}
 	for _, c := range t.applicable() {
 		m.Data = append(m.Data, []string{
@@ -48,10 +48,12 @@ func (c *cell) downtimeLabels() []chart.MatrixLabel {
 	return []chart.MatrixLabel{idle}
 }
 
-// idleSeconds is exact to a hundredth of the lease.
+// idleResolution is into how many parts of a lease the figure resolves a wait.
+const idleResolution = 100
+
 func (c *cell) idleSeconds() string {
 	digits, unit := 1, 100*time.Millisecond
-	for unit > c.lease/100 && unit > time.Millisecond {
+	for unit > c.lease/idleResolution && unit > time.Millisecond {
 		digits, unit = digits+1, unit/10
 	}
 	return quantity.Decimal(c.longestIdle.Round(unit), digits)

@@ -69,7 +69,9 @@ func isBeyondTheTable(lock, ablation string) bool {
 // optionFor switches on the feature whose safeguard a mutant lacks.
 func optionFor(a impl.Ablation) string {
 	condition, _, _ := strings.Cut(a.About, ":")
-	return map[string]string{"with renew=on": ":renew=on", "with replicas": ":replicas=2"}[condition]
+	return map[string]string{
+		"with renew=on": ":renew=on", "with replicas": ":replicas=2", "with grace": ":grace=on:replicas=1",
+	}[condition]
 }
 
 // columnsOfLock begins with those that show the most mutants.

@@ -2,7 +2,10 @@ package compare
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"os"
+	"os/exec"
 	"path"
 	"path/filepath"
 	"slices"
@@ -31,6 +34,7 @@ const plotSeeds = 3
 type experiment struct {
 	scenario, clients string
 	grants            int // see campaign.Sweep
+	crowded           bool
 	plots             []plot
 }
 
@@ -43,13 +47,13 @@ type plot struct {
 }
 
 var experiments = []experiment{
-	{"contention", "2,4,8,16", measure.FairnessGrants, []plot{
+	{"contention", "2,4,8,16", measure.FairnessGrants, false, []plot{
 		{kind: "throughput", title: "Throughput", scale: chart.Linear},
 		{kind: "wait-p99", title: "Waiting"},
 		{kind: "requests", title: "Server requests"},
 		{kind: "jain", title: "Fairness"},
 	}},
-	{"overload", "16,32,64,128", 0, []plot{
+	{"overload", "16,32,64,128", 0, true, []plot{
 		{kind: "throughput", title: "Impatient clients overload the lock", scale: chart.Linear},
 	}},
 }
@@ -96,6 +100,9 @@ func (c *command) sweepOf(e experiment, t *table) (*campaign.Sweep, error) {
 		Variations: [][]scenarios.Variation{clients}, Seeds: scenarios.SeedsUpTo(plotSeeds), Grants: e.grants,
 		Workers: c.flags.Workers, Locks: c.flags.In.Locks, Transport: c.flags.Transport,
 	}
+	if e.crowded {
+		sweep.Workers = collectingSooner(sweep.Workers)
+	}
 	for _, r := range t.rows {
 		if len(c.flags.Named) == 0 && !slices.Contains(plottedLocks, r.lock.String()) {
 			continue
@@ -110,6 +117,21 @@ func (c *command) sweepOf(e experiment, t *table) (*campaign.Sweep, error) {
 		sweep.Entrants = append(sweep.Entrants, campaign.Entrant{Scenario: s, Implementation: r.lock.Name})
 	}
 	return sweep, nil
+}
+
+// collectingSooner is for runs with many clients. A worker lets its heap grow to five times what is live, which suits
+// small worlds, and one world with 128 clients has 50 MB.
+func collectingSooner(workers campaign.Workers) campaign.Workers {
+	start := workers.Command
+	if start == nil || os.Getenv("GOGC") != "" {
+		return workers
+	}
+	workers.Command = func(ctx context.Context) *exec.Cmd {
+		command := start(ctx)
+		command.Env = append(command.Environ(), "GOGC=150")
+		return command
+	}
+	return workers
 }
 
 func perform(cmd *cobra.Command, name string, sweep *campaign.Sweep) (*chart.SweepTotals, error) {

@@ -30,7 +30,8 @@ var (
 		"stale", "stale write", "the resource accepted a write of a former holder", anomaly.StaleWrite,
 	}
 	resultStuck = result{
-		"stuck", "stuck although free", "a client could not get the free lock after the faults", anomaly.Stuck,
+		"stuck", "stuck although free",
+		"after the faults, a client waited in vain for the free lock, by default for 12 leases", anomaly.Stuck,
 	}
 	resultRefused = result{
 		"refused", "holder's token refused", "the resource rejected the token of the rightful holder", anomaly.Refused,

@@ -35,6 +35,8 @@ type schedule struct {
 	table *table
 	ready []trial.Trial
 	err   error
+	// punctual has the runs in which no waiter oversleeps.
+	punctual map[string]*sharedRun
 	// complete has been told of so many rows.
 	complete func(row int)
 	told     int
@@ -48,7 +50,7 @@ func (t *table) fill(ctx context.Context, progress func(begun, all int), complet
 		b.cell.pending++
 		all++
 	}
-	s := &schedule{table: t, complete: complete}
+	s := &schedule{table: t, punctual: map[string]*sharedRun{}, complete: complete}
 	nextBatch, stop := iter.Pull(t.batches)
 	defer stop()
 	err := t.runs.Observe(ctx, func() (next trial.Trial, more bool) {
@@ -103,10 +105,10 @@ func (s *schedule) begin(b batch) {
 			for _, each := range all {
 				s.run(c, each, b.seed, func(r *trial.Result) {
 					r.Cost = r.Beyond(control.Cost)
-					if g.SeveralFaults {
-						r.LongestIdle = 0
-					}
 					c.add(c.record(b.group, each), each, b.seed, r)
+					if r.Counts && !g.SeveralFaults {
+						c.noteWait(witness{Case: each, Result: r, group: b.group, seed: b.seed}, control)
+					}
 				})
 			}
 		})
@@ -134,6 +136,11 @@ func (s *schedule) settle(c *cell) {
 		return
 	}
 	s.searchOn(c)
+	if c.pending == 0 && !c.repeated {
+		c.pending++ // some of those runs may have been made already, and end at once
+		s.repeatOnTime(c)
+		c.pending--
+	}
 	for rows := s.table.rows; s.err == nil && s.told < len(rows) && rows[s.told].complete(); s.told++ {
 		s.complete(s.told)
 	}
@@ -154,18 +161,28 @@ func (s *schedule) share(b batch, scenario *scenarios.Scenario, then func(*trial
 		whole := cases.Case{Name: b.cell.groups[b.group].Name}
 		b.cell.add(b.cell.record(b.group, whole), whole, b.seed, &trial.Result{Failure: r.Failure})
 	})
-	nameless := *scenario
+	s.once(b.shared, withoutName(scenario), trial.Trial{
+		Setup: s.table.setup(b.cell.lock, scenario, b.seed), Then: unlessFailed,
+	})
+}
+
+func withoutName(s *scenarios.Scenario) string {
+	nameless := *s
 	nameless.Name, nameless.About = "", ""
-	key := string(nameless.YAML())
-	switch run := b.shared[key]; {
+	return string(nameless.YAML())
+}
+
+// once makes a run, unless one with that key has been made or begun.
+func (s *schedule) once(runs map[string]*sharedRun, key string, t trial.Trial) {
+	switch run := runs[key]; {
 	case run == nil:
-		run = &sharedRun{waiting: []func(*trial.Result){unlessFailed}}
-		b.shared[key] = run
-		s.ready = append(s.ready, trial.Trial{Setup: s.table.setup(b.cell.lock, scenario, b.seed), Then: run.finish})
+		run = &sharedRun{waiting: []func(*trial.Result){t.Then}}
+		runs[key], t.Then = run, run.finish
+		s.ready = append(s.ready, t)
 	case run.result == nil:
-		run.waiting = append(run.waiting, unlessFailed)
+		run.waiting = append(run.waiting, t.Then)
 	default:
-		unlessFailed(run.result)
+		t.Then(run.result)
 	}
 }
 

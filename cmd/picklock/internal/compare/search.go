@@ -88,8 +88,6 @@ func (s *schedule) draw(c *cell, seed, number uint64, attempts int) {
 	}
 	tried := c.recordDrawn(d.Group())
 	s.run(c, drawn, seed, func(r *trial.Result) {
-		// The idle time would measure the drawn length, and how far this cell was searched.
-		r.LongestIdle = 0
 		r.CutShort = r.CutShort && !(c.withinLease && d.OutlastsLease())
 		switch {
 		case !r.Counts && r.Failure == "" && attempts > 1:

@@ -81,7 +81,7 @@ func TestSeedsAddRuns(t *testing.T) {
 
 func TestPrintedDrawIsTheSameRun(t *testing.T) {
 	long.ForChange(t)
-	ensembles := 0
+	ensembles, pasts := 0, 0
 	for _, test := range [][2]string{{"zk/locker", "partition"}, {"redis/redlock", "lost-request"}, {"zk/herd", "none"}} {
 		c := cellOf(t, test[0], test[1])
 		for number := range uint64(6) {
@@ -90,11 +90,12 @@ func TestPrintedDrawIsTheSameRun(t *testing.T) {
 				t.Fatal(err)
 			}
 			ensembles += strings.Count(drawn.Name, "ensemble")
+			pasts += strings.Count(drawn.Name, "past")
 			requireSameAsPrinted(t, c, drawn, 1)
 		}
 	}
-	if ensembles == 0 {
-		t.Error("no case had an ensemble")
+	if ensembles == 0 || pasts == 0 {
+		t.Errorf("%d cases had an ensemble, and %d a past", ensembles, pasts)
 	}
 }
 

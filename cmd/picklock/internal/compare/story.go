@@ -63,8 +63,8 @@ func Story(outcome *runner.Outcome, choice runner.Choice) story.Story {
 func unexcused(outcome *runner.Outcome, s story.Story) story.Story {
 	if outcome.Oversleep.After > 0 {
 		s.Sections = append(s.Sections, story.Section{Title: "timing", Lines: []string{
-			"Waiters skipped attempts that could only be refused, so a retry or its reply",
-			"can be late without a fault.",
+			"The waiters of this run were late: they skipped attempts that could only fail.",
+			"So a retry or its reply can be late without a fault, as on a busy machine.",
 		}})
 	}
 	return s.WithoutExcuses()

@@ -50,6 +50,7 @@ type Draw struct {
 	form     *form
 	number   uint64
 	ensemble bool
+	hasPast  bool
 	moment   moment.Moment
 }
 
@@ -63,7 +64,7 @@ var (
 func (s *Search) Draw(number uint64, requests []moment.Moment) *Draw {
 	g := generator{sim.NewStream(number, "fault")}
 	f := pick(g, s.forms)
-	d := &Draw{workload: drawWorkload(f.draws, number), form: f, number: number}
+	d := f.newDraw(number, f.canHavePast() && sim.NewStream(number, "has past").Chance(1, 2))
 	onZooKeeper := s.plain.Server == scenarios.ZooKeeperMachine
 	d.ensemble = g.Chance(1, 2) && onZooKeeper && s.plain.Replicas == 0 && !f.statesReplicas
 	if !f.hasMoments() {
@@ -82,6 +83,14 @@ func (s *Search) Draw(number uint64, requests []moment.Moment) *Draw {
 	return d
 }
 
+func (f *form) newDraw(number uint64, hasPast bool) *Draw {
+	var before past
+	if hasPast {
+		before = drawPast(number)
+	}
+	return &Draw{workload: drawWorkload(f.draws, number, before), form: f, number: number, hasPast: hasPast}
+}
+
 // OutlastsLease reports whether a holder is to work for longer than its lease beside a fault.
 func (d *Draw) OutlastsLease() bool { return d.outlastsLease && d.form.faults != nil }
 
@@ -95,10 +104,13 @@ func (d *Draw) name() string {
 	if d.ensemble {
 		name += ensembleSuffix
 	}
+	if d.hasPast {
+		name += pastSuffix
+	}
 	return path.Join(name, d.moment.String())
 }
 
-var drawnName = regexp.MustCompile(`^[^/]+/drawn-(\d+)(` + ensembleSuffix + `)?/?(.*)$`)
+var drawnName = regexp.MustCompile(`^[^/]+/drawn-(\d+)(` + ensembleSuffix + `)?(` + pastSuffix + `)?/?(.*)$`)
 
 // findDraw reads the name of a drawn case; nil if the form has no such case.
 func (f *form) findDraw(name string) *Draw {
@@ -107,9 +119,10 @@ func (f *form) findDraw(name string) *Draw {
 		return nil
 	}
 	number, _ := strconv.ParseUint(parts[1], 10, 64) // after an overflow, the names differ below
-	d := &Draw{workload: drawWorkload(f.draws, number), form: f, number: number, ensemble: parts[2] != ""}
+	d := f.newDraw(number, parts[3] != "" && f.canHavePast())
+	d.ensemble = parts[2] != ""
 	if f.hasMoments() {
-		m, valid := moment.Parse(parts[3])
+		m, valid := moment.Parse(parts[4])
 		if !valid && m != grant && m != ping || !f.canHit(m) {
 			return nil
 		}
@@ -130,6 +143,13 @@ func (d *Draw) concrete() *form {
 		f.stage, f.faults = onEveryMember(f.stage), onEveryMember(f.faults)
 	}
 	return &f
+}
+
+// concreteSituation has the faults that start a late process.
+func (d *Draw) concreteSituation() *situation {
+	s := d.situation
+	s.faults = d.past.faults(&s, d.target())
+	return &s
 }
 
 // target is the moment with the drawn repetition.
@@ -164,7 +184,8 @@ func (s *Search) Case(d *Draw) (c Case, control *scenarios.Scenario, err error) 
 	plain := *s.plain
 	plain.Heal = plain.Lease / time.Duration(oneLease) * time.Duration(d.heal)
 	plain.Until = max(plain.Until, plain.Heal)
-	g, err := new(Maker).group(plain, d.concrete(), &d.situation)
+	plain.IdleConnections = max(plain.IdleConnections, d.past.idleConnections)
+	g, err := new(Maker).group(plain, d.concrete(), d.concreteSituation())
 	if err != nil {
 		return c, nil, err
 	}

@@ -36,7 +36,10 @@ func File(word string) ([]byte, error) {
 	for _, f := range slices.Concat(forms, retiredForms(column)) {
 		if d := f.findDraw(name); d != nil {
 			settings := fmt.Appendf(nil, "heal: %s\n%s", d.heal, without(text, "heal"))
-			return d.concrete().file(word, &d.situation, d.target(), settings), nil
+			if n := d.past.idleConnections; n > 0 {
+				settings = fmt.Appendf(settings, "idle-connections: %d\n", n)
+			}
+			return d.concrete().file(word, d.concreteSituation(), d.target(), settings), nil
 		}
 		for _, s := range f.situations {
 			if m, has := f.find(&s, name); has {

@@ -117,10 +117,25 @@ func TestDrawnCaseKeepsItsMeaning(t *testing.T) {
 	}
 }
 
+func TestDrawnPastKeepsItsMeaning(t *testing.T) {
+	all := sha256.New()
+	for number := range 20 {
+		text, err := File(fmt.Sprintf("failover/split/drawn-%d-past/grant", number))
+		if err != nil {
+			t.Fatal(err)
+		}
+		all.Write(text)
+	}
+	if got := fmt.Sprintf("%.8x", all.Sum(nil)); got != "fe326d8093eb09e6" {
+		t.Errorf("the drawn cases have changed to %s; give other draws another name", got)
+	}
+}
+
 func TestWrongDrawnNames(t *testing.T) {
 	for _, name := range []string{
 		"pause/after/drawn-1", "pause/after/drawn-01/work", "pause/before/drawn-1/work", "pause/write/drawn-1/work",
 		"pause/after/drawn-99999999999999999999/work", "pause/after/drawn-1/ping-2", "timeout/try/drawn-1",
+		"pause/write/drawn-1-past", "data-loss/newcomer/drawn-1-past/work",
 	} {
 		if _, err := File(name); err == nil {
 			t.Errorf("%s is accepted", name)

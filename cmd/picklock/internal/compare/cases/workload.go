@@ -75,6 +75,7 @@ func (g generator) work() span {
 type workload struct {
 	situation
 
+	past         past
 	length, heal span
 	// outlastsLease says that some work does.
 	outlastsLease bool
@@ -97,9 +98,10 @@ func (p *program) add(wait span, acquire string, work span) {
 func (p *program) String() string { return strings.Join(p.turns, ", ") }
 
 // drawWorkload does not depend on the lock, so a number stands for the same workload in every row.
-func drawWorkload(kind workloadKind, number uint64) *workload {
+func drawWorkload(kind workloadKind, number uint64, before past) *workload {
 	g := generator{sim.NewStream(number, "workload")}
-	w := &workload{length: g.length(), outlastsLease: kind == longWork || kind == anyWork && g.Chance(1, 3)}
+	w := &workload{past: before, length: g.length()}
+	w.outlastsLease = kind == longWork || kind == anyWork && g.Chance(1, 3)
 	if g.Chance(1, 3) {
 		w.earlierTurns = int(g.Between(1, 3))
 	}
@@ -114,6 +116,21 @@ func drawWorkload(kind workloadKind, number uint64) *workload {
 		work[worker] = g.uniform(oneLease, longestWork)
 	}
 	var programs [3]program
+	if before.lateStart { // its program begins with the fault
+		arrivals[2] = (arrivals[2] - arrivals[0] + roundTrip) / 2
+	}
+	if before.age > 0 {
+		w.earlierTurns = max(w.earlierTurns, 1)
+		for i := range programs {
+			if i == 2 && before.lateStart {
+				continue
+			}
+			arrivals[i] += before.age
+			if i > 0 {
+				programs[i].add(0, patientAcquire, roundTrip)
+			}
+		}
+	}
 	for range w.earlierTurns {
 		programs[0].add(0, patientAcquire, roundTrip)
 	}
@@ -126,6 +143,9 @@ func drawWorkload(kind workloadKind, number uint64) *workload {
 		}
 		busy += p.work
 		w.heal = max(w.heal, p.waits)
+	}
+	if before.lateStart {
+		w.heal += programs[2].waits
 	}
 	w.heal = min(w.heal+busy+w.length+oneLease/4, latestHeal)
 	w.repetition = int(g.uniform(0, work[0]) * 2 / oneLease)

@@ -16,6 +16,10 @@ compare:
   - name: silent
     draw: any-work
     faults: cut c1-server for LENGTH silent WHEN
+  - name: before
+    draw: any-work
+    situations: [first, waiter]
+    faults: cut c1-server for LENGTH silent before REQUEST
   - name: reset
     draw: any-work
     faults: cut c1-server for LENGTH WHEN

@@ -1,0 +1,106 @@
+package compare
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
+	"github.com/picklock-dev/picklock/internal/trial"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// Waiters oversleep to make the search cheap. The last stage of a cell repeats what people will read, its
+// counterexamples and its costs, with waiters that are on time.
+
+// mostTracedSteps bounds a counterexample with punctual waiters. A waiter that spins would fill megabytes of its trace,
+// so the run in which it oversleeps is saved then.
+const mostTracedSteps = 3000
+
+// repeatOnTime begins that stage.
+func (s *schedule) repeatOnTime(c *cell) {
+	c.repeated = true
+	for _, r := range anomalyResults {
+		s.repeatWitness(c, r, 0, func() {}) // it stays in its cell, and its counterexample says that waiters were late
+	}
+	// A lock that counts its lease from its first attempt gives up only because it overslept.
+	s.repeatWitness(c, resultGivesUp, 0, c.forgetGivingUp)
+	s.repeatWait(c, 0)
+}
+
+// repeatWitness tries the witnesses of a result from the i-th on, until one has it on time too. That one then comes
+// first. If there are witnesses and none does, it calls onlyLate.
+func (s *schedule) repeatWitness(c *cell, r result, i int, onlyLate func()) {
+	all := c.witnesses[r]
+	if i == len(all) {
+		if i > 0 {
+			onlyLate()
+		}
+		return
+	}
+	w := all[i]
+	if i == 0 && !w.Overslept {
+		return
+	}
+	s.runOnTime(c, w.Case, w.seed, func(punctual *trial.Result) {
+		keepsVerdict := r != resultOverlap || punctual.NotLinearizable == all[0].NotLinearizable
+		if !slices.Contains(resultsToShow(punctual), r) || !keepsVerdict || punctual.Failure != w.Failure {
+			s.repeatWitness(c, r, i+1, onlyLate)
+			return
+		}
+		w.punctual = true
+		if punctual.Steps <= mostTracedSteps {
+			w.Result = punctual
+		}
+		c.witnesses[r] = slices.Concat([]witness{w}, all[:i], all[i+1:])
+	})
+}
+
+func (c *cell) forgetGivingUp() {
+	c.cutShort, c.gaveUp = c.cutShort-c.gaveUp, 0
+	for _, tried := range c.cases() {
+		tried.cutShort, tried.gaveUp = tried.cutShort-tried.gaveUp, 0
+	}
+}
+
+// noteWait takes the wait of a run if nobody was late in it or in its control. Otherwise it is only a candidate.
+func (c *cell) noteWait(w witness, control *trial.Result) {
+	if !w.Overslept && !control.Overslept {
+		c.longestIdle = max(c.longestIdle, w.LongestIdle)
+		return
+	}
+	c.lateWaits = append(c.lateWaits, w)
+	slices.SortFunc(c.lateWaits, func(a, b witness) int {
+		return cmp.Or(cmp.Compare(b.LongestIdle, a.LongestIdle), simplerFirst(a, b))
+	})
+	c.lateWaits = c.lateWaits[:min(len(c.lateWaits), mostWitnesses)]
+}
+
+// repeatWait measures the candidates from the i-th on, for as long as one may be visibly longer than the longest wait
+// so far.
+func (s *schedule) repeatWait(c *cell, i int) {
+	if i == len(c.lateWaits) || c.lateWaits[i].LongestIdle <= c.longestIdle+c.lease/idleResolution {
+		return
+	}
+	w := c.lateWaits[i]
+	s.runOnTime(c, cases.Case{Scenario: c.groups[w.group].Control}, w.seed, func(control *trial.Result) {
+		s.runOnTime(c, w.Case, w.seed, func(punctual *trial.Result) {
+			if punctual.Counts {
+				c.longestIdle = max(c.longestIdle, punctual.Beyond(control.Cost).LongestIdle)
+			}
+			s.repeatWait(c, i+1)
+		})
+	})
+}
+
+// runOnTime makes each run once for a lock. Without a scenario the result is empty.
+func (s *schedule) runOnTime(c *cell, of cases.Case, seed uint64, then func(*trial.Result)) {
+	if of.Scenario == nil {
+		then(&trial.Result{})
+		return
+	}
+	setup := s.table.setup(c.lock, of.Scenario, seed)
+	setup.Oversleep = runner.Oversleep{}
+	key := fmt.Sprintf("%s %d %s", c.lock, seed, withoutName(of.Scenario))
+	s.once(s.punctual, key, trial.Trial{Setup: setup, Stage: of.Stage, Then: s.await(c, then)})
+}
