@@ -88,7 +88,7 @@ func TestMarks(t *testing.T) {
 		want           string
 	}{
 		{"[]", nil, nil, "ok"},
-		{"[]", &cells.Trial{}, nil, "**ok**"},
+		{"[]", &cells.Trial{}, nil, "ok"},
 		{"[]", &cells.Trial{}, long, "overlap†"},
 		{overlap, &cells.Trial{}, nil, "brief overlap"},
 		{overlap, nil, &cells.Trial{Results: long.Results}, "overlap"},
@@ -162,7 +162,8 @@ func TestPublishAndCheck(t *testing.T) {
 	must(t, err)
 	page, err := os.ReadFile(checkout.Path("README.md"))
 	must(t, err)
-	if !reflect.DeepEqual(stored, table) || string(page) != before+manual.Markdown(table)+after {
+	plain := strings.Replace(manual.Markdown(table), "brief overlap", "two holders", 1)
+	if !reflect.DeepEqual(stored, table) || string(page) != before+plain+after {
 		t.Errorf("stored %+v, with the page\n%s", stored, page)
 	}
 	must(t, manual.Check(checkout, table))
@@ -182,7 +183,7 @@ func TestDamagedDataFileIsRefused(t *testing.T) {
 	must(t, read("\ufeff"+cell+"\r\n\r\n"))
 	for _, text := range []string{
 		"{}", cell[:30], cell + cell, cell + "\n" + cell, strings.Replace(cell, "stale", "stael", 1),
-		strings.Replace(cell, "counterexamples", "examples", 1),
+		strings.Replace(cell, "counterexamples", "examples", 1), strings.Replace(cell, `1,`, `1, "runs": null,`, 1),
 	} {
 		err := read(text)
 		if err == nil {

@@ -21,7 +21,7 @@ var Columns = []Column{
 	{Name: "client-skew", Includes: "a clock steps or drifts"},
 	{Name: "server-clock", Includes: "a clock steps or drifts"},
 	{Name: "expiry-race", Includes: "a rush for an expired lock"},
-	{Name: "server-outage", Includes: "a freeze, a restart, a dead minority"},
+	{Name: "server-outage", Includes: "a frozen process or host, a restart, a dead minority"},
 	{Name: "failover", Includes: "on Redis also with lag or two primaries", InReadme: true},
 	{Name: "data-loss", Includes: "an empty restart, also after a loss of power", InReadme: true},
 	{Name: "session-expiry", Includes: "the server ends a session early", ZooKeeperOnly: true},

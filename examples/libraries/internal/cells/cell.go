@@ -93,14 +93,9 @@ func (c *Cell) Results() []Result {
 	return []Result{OK}
 }
 
-// Confirmed reports whether the test on real servers shows one of the cell's results. For a good result, that means
-// that it shows nothing bad.
-func (c *Cell) Confirmed(r Result) bool {
-	if c.Real == nil || r == NotTested || r == GivesUp {
-		return false
-	}
-	return slices.Contains(c.Real.Results, r) || !slices.Contains(badResults, r) && len(c.Real.Results) == 0
-}
+// Confirmed reports whether the test on real servers shows one of the cell's bad results. A few trials cannot confirm
+// a good one.
+func (c *Cell) Confirmed(r Result) bool { return c.Real != nil && slices.Contains(c.Real.Results, r) }
 
 // OnlyReal reports whether the search has missed one of the cell's results.
 func (c *Cell) OnlyReal(r Result) bool {

@@ -79,6 +79,9 @@ func parse(line []byte) (*Cell, error) {
 	if !json.Valid(line) || c.Row == "" || c.Column == "" || c.Search.Lease <= 0 || c.Search.Counterexamples == nil {
 		return nil, errors.New("want one cell with a row, a column, a lease and a list of counterexamples")
 	}
+	if hasNull(line) {
+		return nil, errors.New("a value is null")
+	}
 	results := c.Search.Bad()
 	for _, t := range []*Trial{c.Real, c.Missed} {
 		if t != nil {
@@ -89,6 +92,17 @@ func parse(line []byte) (*Cell, error) {
 		return nil, fmt.Errorf("the result %q is none of %q", unknown[0], badResults)
 	}
 	return c, nil
+}
+
+// hasNull finds what the decoder would silently read as zero.
+func hasNull(line []byte) bool {
+	decoder := json.NewDecoder(bytes.NewReader(line))
+	for {
+		token, err := decoder.Token()
+		if err != nil || token == nil {
+			return err == nil
+		}
+	}
 }
 
 // Write replaces a file at once, since it takes hours to make again.

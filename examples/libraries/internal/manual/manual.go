@@ -18,12 +18,13 @@ const marker = "<!-- generated from examples/libraries/cells.jsonl -->"
 type page struct {
 	path  string
 	table cells.Table
+	words func(*cells.Cell) string
 }
 
 func pagesOf(checkout catalog.Checkout, table cells.Table) []page {
 	return []page{
-		{checkout.Path("docs/guides/libraries.md"), table},
-		{checkout.Path("README.md"), arrange(table, inReadme)},
+		{checkout.Path("docs/guides/libraries.md"), table, markedWords},
+		{checkout.Path("README.md"), arrange(table, inReadme), plainWords},
 	}
 }
 
@@ -93,5 +94,5 @@ func (p page) generate() (current, generated string, err error) {
 	if !found {
 		return "", "", fmt.Errorf("%s: want the line %s, a table and an empty line", p.path, marker)
 	}
-	return current, before + marker + "\n" + Markdown(p.table) + "\n" + after, nil
+	return current, before + marker + "\n" + markdown(p.table, p.words) + "\n" + after, nil
 }

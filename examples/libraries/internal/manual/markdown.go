@@ -1,6 +1,7 @@
 package manual
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,7 +11,9 @@ import (
 )
 
 // Markdown shows the rows and the columns in which the table has a cell.
-func Markdown(table cells.Table) string {
+func Markdown(table cells.Table) string { return markdown(table, markedWords) }
+
+func markdown(table cells.Table, words func(*cells.Cell) string) string {
 	columns := columnsOf(table)
 	names, includes := []string{"Library", "Lease"}, []string{"", ""}
 	for _, c := range columns {
@@ -50,7 +53,25 @@ func columnsOf(table cells.Table) []catalog.Column {
 	return columns
 }
 
-func words(c *cells.Cell) string {
+var phrases = map[cells.Result]string{
+	cells.Overlap: "two holders", cells.Stale: "stale write", cells.Refused: "holder's token refused",
+	cells.Failed: "process exits", cells.Fenced: "ok with tokens",
+}
+
+// plainWords needs no legend. It has the worst result of a cell, and says if the lock can also be stuck.
+func plainWords(c *cells.Cell) string {
+	if c == nil {
+		return "-"
+	}
+	results := c.Results()
+	worst := cmp.Or(phrases[results[0]], string(results[0]))
+	if slices.Contains(results[1:], cells.Stuck) {
+		return worst + ", " + string(cells.Stuck)
+	}
+	return worst
+}
+
+func markedWords(c *cells.Cell) string {
 	if c == nil {
 		return "-"
 	}
