@@ -2,6 +2,7 @@ package redis
 
 import (
 	"bytes"
+	"cmp"
 	_ "embed"
 	"fmt"
 	"slices"
@@ -56,6 +57,28 @@ const firstUptime = 24 * time.Hour
 type life struct {
 	began              int64 // Unix milliseconds
 	restarts, commands int64
+
+	replicationID, formerReplicationID string // empty until they change for the first time
+	replicationIDs                     int    // how many the process has made
+	hasBacklog                         bool   // it has been a replica, or has had one
+}
+
+func (s *server) runID() string {
+	name := ""
+	if s.machine != nil {
+		name = s.machine.address
+	}
+	return sha1Hex(fmt.Sprintln(name, s.life.restarts))
+}
+
+// replicationID names the history of the data. A replica has that of its primary.
+func (s *server) replicationID() string { return cmp.Or(s.life.replicationID, sha1Hex(s.runID())) }
+
+// changeReplicationID begins a new history, as a promotion does, and the first replica of a new process.
+func (s *server) changeReplicationID(former string) {
+	s.life.replicationIDs++
+	s.life.replicationID = sha1Hex(fmt.Sprintln(s.runID(), s.life.replicationIDs))
+	s.life.formerReplicationID, s.life.hasBacklog = former, true
 }
 
 func info(c *conn, args []string) {
@@ -104,15 +127,13 @@ func (s *server) formatInfo(section infoSection, values map[string]any) string {
 
 // infoValues are the fields that follow the simulation.
 func (s *server) infoValues() map[string]any {
-	v, name := s.config.version, ""
-	if s.machine != nil {
-		name = s.machine.address
-	}
+	v := s.config.version
 	uptime := s.clock.millis/1000 - s.life.began/1000
 	return map[string]any{
 		"redis_version": v.asRedis().number(), "valkey_version": v.number(),
 		"redis_mode": s.mode(), "server_mode": s.mode(), "cluster_enabled": either(s.shard == nil, 0, 1),
-		"run_id": sha1Hex(fmt.Sprintln(name, s.life.restarts)), "tcp_port": portOfAll,
+		"run_id": s.runID(), "tcp_port": portOfAll,
+		"master_replid": s.replicationID(), "master_replid2": cmp.Or(s.life.formerReplicationID, strings.Repeat("0", 40)),
 		"server_time_usec": s.clock.micros, "uptime_in_seconds": uptime, "uptime_in_days": uptime / (24 * 3600),
 		"rdb_last_save_time": s.life.began / 1000, "connected_clients": len(s.conns), "blocked_clients": len(s.blocked),
 		"total_connections_received": s.lastID, "total_commands_processed": s.life.commands,

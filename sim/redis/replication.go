@@ -31,6 +31,7 @@ type write struct {
 // replicate makes a server one that can have replicas, or be one.
 func (s *server) replicate(elapsed func() time.Duration) {
 	s.replication, s.tracked = &replication{elapsed: elapsed}, true
+	s.life.hasBacklog = true // a group has been running since before the world began
 }
 
 // follows reports whether the server is a replica.
@@ -93,6 +94,9 @@ func psync(c *conn, args []string) {
 	if !s.leads() {
 		c.writeError(unknownCommand(args))
 		return
+	}
+	if !s.life.hasBacklog {
+		s.changeReplicationID("")
 	}
 	s.stream()
 	c.port.Write(s.snapshot())
@@ -197,6 +201,8 @@ type source struct {
 	closed func()
 	// address is the primary's, as ROLE tells it.
 	address string
+	// primary gives the replication ID. It is not in the stream, whose bytes are part of the hashes of saved runs.
+	primary *server
 }
 
 // state is how ROLE tells where the replica is with its connection.
@@ -227,6 +233,7 @@ func (s *server) follow(l *source) {
 func (s *server) lead() {
 	r := s.replication
 	r.source, r.joined, r.writes = nil, false, nil
+	s.changeReplicationID(s.replicationID())
 	s.tick()
 	s.rebase()
 	s.cycle()
@@ -282,6 +289,8 @@ func (l *source) begins() bool {
 	l.input = l.input[n:]
 	l.server.replication.offset, _ = parseInteger(words[len(words)-1])
 	l.synced, l.server.replication.joined, l.server.libraries = true, true, nil
+	life := &l.server.life
+	life.replicationID, life.formerReplicationID, life.hasBacklog = l.primary.replicationID(), "", true
 	return true
 }
 

@@ -221,7 +221,7 @@ func (s *server) begin(config config) {
 	s.isSeeded, s.journal, s.replication, s.machine = false, nil, nil, nil
 	s.startProcess()
 	s.startClock()
-	s.life.began = s.clock.millis - firstUptime.Milliseconds()
+	s.life = life{began: s.clock.millis - firstUptime.Milliseconds()}
 }
 
 // startProcess forgets what the process before kept in memory.
