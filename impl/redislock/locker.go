@@ -18,7 +18,8 @@ import (
 
 // The errors of a Locker, for errors.Is. Package zklock has the same values.
 var (
-	// ErrTaken means that the lock has another holder, or that a waiter is about to get it.
+	// ErrTaken means that the lock has another holder, or that a waiter is about to get it. With WithGrace it also
+	// means that a former holder may still be at work.
 	ErrTaken = locker.ErrTaken
 	// ErrLost means that a hold ended before its release, so a rival may have entered.
 	ErrLost = impl.ErrLost
@@ -32,7 +33,7 @@ var (
 // fenced, and reentrant through the context. A Locker is safe for concurrent use; a program needs only one.
 //
 // A paused holder, an evicted key or a failover can still let two holders overlap. Send the fencing token with each
-// write, and have the resource reject tokens below the highest that it has seen.
+// write, and have the resource reject tokens below the highest that it has seen. If it cannot, see WithGrace.
 type Locker struct {
 	core    *locker.Locker
 	backend *checkedBackend
@@ -62,6 +63,15 @@ func WithLease(lease time.Duration) Option { return func(c *config) { c.Lease = 
 // WithReplicas makes each grant and renewal wait until n replicas have it, so that a hold survives the promotion of one
 // of those. Nobody can hold a lock while fewer are reachable. The default is 0.
 func WithReplicas(n int) Option { return func(c *config) { c.Replicas = n } }
+
+// WithGrace makes the next holder wait for grace, on its own clock, whenever Redis cannot prove that the last one has
+// released the lock: after a crash of that holder, an eviction, a step of the server's clock, a restart or a failover,
+// and at the first use of a server. TryAcquire returns ErrTaken meanwhile. The default is 0, which turns this off.
+//
+// All Lockers with the same prefix need the option, and grace must be at least the longest of their leases. With
+// automatic failover they also need WithReplicas, such that the primary and those replicas are a majority. The server
+// must allow INFO in scripts, and must not be part of a Cluster.
+func WithGrace(grace time.Duration) Option { return func(c *config) { c.Grace = grace } }
 
 // WithPrefix sets the prefix of all keys and channels, by default "picklock:". Only Lockers with the same prefix
 // exclude each other.
@@ -103,12 +113,14 @@ func New(client redis.UniversalClient, options ...Option) (*Locker, error) {
 }
 
 func (c config) check(client redis.UniversalClient) error {
-	if err := checkClient(reflect.ValueOf(client), 0); err != nil && err != errUnsetClient {
+	if err := checkClient(reflect.ValueOf(client), c.Config, 0); err != nil && err != errUnsetClient {
 		return err
 	}
 	switch {
 	case c.Lease < minLease || c.Lease > maxLease:
 		return fmt.Errorf("WithLease(%v): want 100ms to 24h", c.Lease)
+	case c.Grace != 0 && c.Grace < c.Lease:
+		return fmt.Errorf("WithGrace(%v): want at least the lease of %v", c.Grace, c.Lease)
 	case c.Replicas < 0:
 		return fmt.Errorf("WithReplicas(%d): want 0 or more", c.Replicas)
 	case strings.ContainsAny(c.Prefix, "{}"):

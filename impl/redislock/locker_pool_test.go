@@ -56,7 +56,9 @@ func TestRenewalOnTheMainPoolKeepsTheClientsRetries(t *testing.T) {
 func TestHoldSurvivesAPoolOfHangingDials(t *testing.T) {
 	withLink(t, func(t *testing.T, l *link) {
 		const pool = 2
-		client := l.clientWith(redis.Options{PoolSize: pool, PoolTimeout: time.Hour, DialTimeout: time.Minute, MaxRetries: -1})
+		client := l.clientWith(redis.Options{
+			PoolSize: pool, PoolTimeout: time.Hour, DialTimeout: time.Minute, MaxRetries: -1,
+		})
 		client.Options().Addr = "FailoverClient" // as NewFailoverClient sets it
 		hold := mustAcquire(t, newLocker(t, client), "job")
 		l.begin(closedConnections)

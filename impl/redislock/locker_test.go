@@ -301,7 +301,7 @@ func TestWrapperGetsItsClientLater(t *testing.T) {
 
 // A Conn stands for the clients that later versions of go-redis add, such as MultiDBClient.
 func TestOnlyKnownClientsAreAccepted(t *testing.T) {
-	if checkClient(reflect.ValueOf(new(redis.Conn)), 0) == nil {
+	if checkClient(reflect.ValueOf(new(redis.Conn)), backend.Config{}, 0) == nil {
 		t.Error("an unknown client is accepted")
 	}
 	pipeliner, err := connect(t, redis.UniversalOptions{Addrs: []string{"127.0.0.1:1"}}).AutoPipeline()

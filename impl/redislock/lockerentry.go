@@ -18,6 +18,7 @@ func lockerEntry() impl.Entry {
 		},
 		Knobs: []impl.Knob{
 			{Name: "replicas", Default: "0", About: "how many replicas must have each grant; needs the wire transport"},
+			{Name: "grace", Default: "off", About: "on: wait out a lease unless Redis can prove that the lock was released"},
 		},
 		Ablations: append(locker.Ablations(), backend.Ablations()...),
 		New:       newLockerHandle,
@@ -31,6 +32,9 @@ func newLockerHandle(env impl.Environment, settings impl.Settings) (impl.Lock, e
 	}
 	knobs := entry.ReadKnobs(settings)
 	c := backend.Config{Lease: settings.Lease, Prefix: defaultPrefix, Replicas: int(knobs.Integer("replicas", 0, 100))}
+	if knobs.Choice("grace", "on", "off") == "on" {
+		c.Grace = c.Lease
+	}
 	if err := knobs.Err(); err != nil {
 		return nil, err
 	}

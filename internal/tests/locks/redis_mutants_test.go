@@ -90,7 +90,7 @@ func TestRedisMutants(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, ablation := range locker.Ablations {
-		if slices.Contains(redisMeasured, ablation.Name) {
+		if slices.Contains(redisMeasured, ablation.Name) || graceKillers[ablation.Name] != "" {
 			continue
 		}
 		t.Run(ablation.Name, func(t *testing.T) {

@@ -17,7 +17,7 @@ const redisLease = 3 * time.Second
 // withLockerGuarantees declares all that a redislock.Locker promises.
 func withLockerGuarantees(l picklock.Lock) picklock.Lock {
 	l.Lease, l.Renews, l.Reentrant, l.Fair, l.CleansUp, l.Keys = redisLease, true, true, true, true, 1
-	l.Strict = []string{"all"}
+	l.Strict = append(l.Strict, "all")
 	return l
 }
 
@@ -47,11 +47,15 @@ func throughDo(m *picklock.Machine, locks *redislock.Locker) picklock.Mutex {
 
 func testRedisLocker(
 	t *testing.T, l picklock.Lock, connect redisClient, adapt func(*picklock.Machine, *redislock.Locker) picklock.Mutex,
+	more ...func(*picklock.Machine) redislock.Option,
 ) {
 	l.New = func(m *picklock.Machine) (picklock.Mutex, error) {
 		options := []redislock.Option{redislock.WithLease(m.Lease())}
 		if l.Replicated {
 			options = append(options, redislock.WithReplicas(1))
+		}
+		for _, option := range more {
+			options = append(options, option(m))
 		}
 		return adapt(m, picklock.PerProcess(m, "shared by all threads", func() *redislock.Locker {
 			locks, err := redislock.New(connect(m), options...)

@@ -20,6 +20,7 @@ import (
 // Config has the options of a Locker.
 type Config struct {
 	Lease    time.Duration
+	Grace    time.Duration // 0 for none; see ledger.go
 	Replicas int
 	Prefix   string
 	Process  string // the holder's name for Inspect
@@ -38,6 +39,7 @@ type Backend struct {
 	wakeups   *wakeups
 	renewals  *renewals
 	admission admission
+	grace
 
 	id        string
 	signature string    // ends the ID of each call
@@ -58,7 +60,7 @@ type Backend struct {
 // steps are decisions of the protocol that tests replace, one at a time, to show that each is needed.
 type steps struct {
 	deadline func(sent time.Time, ttl time.Duration) time.Time
-	confirm  func(ctx context.Context, c *claim, token int64) error
+	confirm  func(c *claim, ctx context.Context, token int64, replicas int) error
 	cleanUp  func(c *claim)
 	pause    func(at position, stalls int, subscribed bool) time.Duration
 	cutoff   func(left time.Duration) time.Duration
@@ -88,8 +90,11 @@ func New(r *locker.Runtime, env impl.Environment, c Config, lockKey func(string)
 	b.leaseArg, b.retentionArg = goredis.Millis(c.Lease), goredis.Millis(max(2*c.Lease, time.Minute))
 	b.offerArg, b.prefixArg = goredis.Millis(placeHeartbeats*b.heartbeat), c.Prefix
 	b.steps = steps{
-		deadline: keyDeadline, confirm: confirmOnReplicas, cleanUp: (*claim).withdraw, pause: b.waiterPause,
+		deadline: keyDeadline, confirm: (*claim).confirmOnReplicas, cleanUp: (*claim).withdraw, pause: b.waiterPause,
 		cutoff: b.waiterCutoff, usable: (*claim).canUse,
+	}
+	if c.Grace > 0 {
+		b.useLedger()
 	}
 	if c.Pool != nil {
 		b.admission.client, b.random = c.Pool, env.Random

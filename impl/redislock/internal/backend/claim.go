@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/hex"
 	"errors"
+	"slices"
 	"strconv"
 	"sync/atomic"
 	"time"
@@ -31,6 +32,9 @@ type claim struct {
 	sent     time.Time     // when the latest attempt was sent
 	took     time.Duration // the round trip of the latest refusal
 	queued   bool          // an attempt may have left a place
+
+	// unusedValue is that of the latest lock key with which the claim has failed to enter; see ledgerAcquireScript.
+	unusedValue string
 
 	// inDoubt is set once an attempt may still be on its way: it has failed, or the client has resent it. The claim
 	// may then have the lock without knowing it.
@@ -86,9 +90,16 @@ type scriptReply struct {
 
 // send runs the acquire or release script. The client does not resend it after ctx has ended.
 func (c *claim) send(ctx context.Context, s *goredis.Script, args ...any) (scriptReply, error) {
-	command := make([]any, 0, len(c.head)+len(args))
+	command := append(make([]any, 0, len(c.head)+1+len(args)), c.head[:]...)
+	if c.ledger != "" {
+		command[2] = "6"
+		command = slices.Insert(command, 8, any(c.ledger)) // after the five keys
+	}
 	server := goredis.ResendWatcher{Client: c.redis}
-	reply, err := s.Send(ctx, &server, append(append(command, c.head[:]...), args...))
+	reply, err := s.Send(ctx, &server, append(command, args...))
+	if c.ledger != "" && goredis.Replied(err, "CROSSSLOT") {
+		err = goredis.ErrGraceOnCluster
+	}
 	return scriptReply{reply, server.Resent}, err
 }
 
@@ -126,9 +137,12 @@ func (c *claim) ask(ctx context.Context, wait bool) (any, error) {
 		place, c.queued = c.placeTTL(), true
 	}
 	c.attempts, c.sent = c.attempts+1, c.runtime.Clock.Now()
-	number := strconv.FormatInt(c.attempts, 10)
+	number, unused := strconv.FormatInt(c.attempts, 10), c.unusedValue
 	reply, err := call(ctx, c.Backend, func(ctx context.Context) (scriptReply, error) {
 		defer slot.release() // only now, since an abandoned request keeps its connection
+		if c.ledger != "" {
+			return c.send(ctx, c.scripts.acquire, c.leaseArg, goredis.Millis(place), c.offerArg, number, unused)
+		}
 		return c.send(ctx, c.scripts.acquire, c.leaseArg, goredis.Millis(place), c.offerArg, number)
 	}, c.undoLateGrant)
 	if err != nil || reply.resent {
@@ -150,9 +164,9 @@ func (c *claim) undoLateGrant(reply scriptReply, _ error) {
 // accept makes a grant of a key that got the given TTL at or after the latest attempt.
 func (c *claim) accept(ctx context.Context, token int64, ttl time.Duration) (*locker.Grant, error) {
 	since := c.sent
-	if c.Replicas > 0 {
+	if c.Replicas > 0 || c.Grace > 0 {
 		since, ttl = c.runtime.Clock.Now(), c.Lease
-		if err := c.confirm(ctx, c, token); err != nil {
+		if err := c.confirm(c, ctx, token, c.Replicas); err != nil {
 			c.inDoubt.Store(true)
 			return nil, err
 		}
@@ -165,25 +179,33 @@ func (c *claim) accept(ctx context.Context, token int64, ttl time.Duration) (*lo
 
 // confirmOnReplicas renews a new key and waits for the replicas. Replication keeps the order of writes, so a replica
 // that has this renewal has the grant and its token.
-func confirmOnReplicas(ctx context.Context, c *claim, token int64) error {
-	return c.renewNow(ctx, token, c.Replicas)
+func (c *claim) confirmOnReplicas(ctx context.Context, token int64, replicas int) error {
+	return renewalError(c.runNow(ctx, c.scripts.renew, token, replicas))
 }
 
-func (c *claim) renewNow(ctx context.Context, token int64, replicas int) error {
-	_, err := call(ctx, c.Backend, func(ctx context.Context) (struct{}, error) {
-		result := make(chan error, 1)
-		c.renewals.sender.send(ctx, []keyCommand{c.renewal(token, func(err error) { result <- err })}, replicas)
-		return struct{}{}, <-result
+// runNow sends a script that renews the key, and waits for its reply and for the replicas.
+func (c *claim) runNow(ctx context.Context, s *goredis.Script, token int64, replicas int) (any, error) {
+	type result struct {
+		reply any
+		err   error
+	}
+	return call(ctx, c.Backend, func(ctx context.Context) (any, error) {
+		results := make(chan result, 1)
+		command := c.renewal(s, token, func(reply any, err error) { results <- result{reply, err} })
+		c.renewals.sender.send(ctx, []keyCommand{command}, replicas)
+		r := <-results
+		return r.reply, r.err
 	}, nil)
-	return err
 }
 
 // renewal returns the command that gives the key a whole lease. It is sent in full, so it needs no second round trip on
 // a server that has just started or been promoted.
-func (c *claim) renewal(token int64, done func(error)) keyCommand {
-	value := c.id + " " + strconv.FormatInt(token, 10)
-	return keyCommand{script: c.scripts.renew.Source, key: c.key, value: value, ttl: c.leaseArg, done: done}
+func (c *claim) renewal(s *goredis.Script, token int64, done func(reply any, err error)) keyCommand {
+	return keyCommand{script: s.Source, key: c.key, ledger: c.ledger, value: c.value(token), ttl: c.leaseArg, done: done}
 }
+
+// value is what the lock key contains while the claim has it.
+func (c *claim) value(token int64) string { return c.id + " " + strconv.FormatInt(token, 10) }
 
 // renewalError interprets the result of a renewal.
 func renewalError(reply any, err error) error {

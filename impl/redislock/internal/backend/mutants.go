@@ -51,7 +51,8 @@ var mutants = []mutant{
 	{
 		"grant-not-replicated", "with replicas: a grant does not wait for them; two holders after a failover",
 		func(b *Backend) {
-			b.confirm = func(ctx context.Context, c *claim, token int64) error { return c.renewNow(ctx, token, 0) }
+			confirm := b.confirm
+			b.confirm = func(c *claim, ctx context.Context, token int64, _ int) error { return confirm(c, ctx, token, 0) }
 		},
 	},
 	{
@@ -127,13 +128,29 @@ var mutants = []mutant{
 		"handoff-lasts-lease", "a handoff to a crashed waiter blocks all clients for a lease",
 		func(b *Backend) { patch("grant(head, ttl)", "grant(head, '"+goredis.Millis(b.Lease)+"')")(b) },
 	},
+	{
+		"lost-ledger-trusted", "with grace: a server without a ledger admits a holder at once; two holders after lost data",
+		patch("if unreleased or not settled then", "if not known then redis.call('HSET', ledger, 'settled', 0) "+
+			"elseif unreleased or not settled then"),
+	},
+	{
+		"foreign-ledger-trusted", "with grace: the ledger of a former primary is trusted; two holders after a failover",
+		patch("if known ~= server then", "if not known then"),
+	},
+	{
+		"unreleased-hold-ignored", "with grace: an expired key counts as released; two holders after a step of the clock",
+		patch("holder and holder ~= id and", "false and"),
+	},
+	{"grace-halved", "with grace: the wait is shorter than the lease; two holders", func(b *Backend) { b.Grace /= 2 }},
 }
 
 // patch returns a mutation that replaces pieces of the scripts. The arguments are pairs of old and new text.
 func patch(pairs ...string) func(*Backend) {
 	return func(b *Backend) {
-		for _, s := range []**goredis.Script{&b.scripts.acquire, &b.scripts.release, &b.scripts.renew} {
-			*s = goredis.NewScript((*s).Name, strings.NewReplacer(pairs...).Replace((*s).Source))
+		for _, s := range []**goredis.Script{&b.scripts.acquire, &b.scripts.release, &b.scripts.renew, &b.enter} {
+			if *s != nil {
+				*s = goredis.NewScript((*s).Name, strings.NewReplacer(pairs...).Replace((*s).Source))
+			}
 		}
 	}
 }

@@ -20,13 +20,19 @@ import (
 // keyCommand is the renewal of one key, and the function that gets its result.
 type keyCommand struct {
 	script, key, value string
+	ledger             string // the second key; "" without a grace period
 	ttl                any
 
-	done     func(err error)
+	done     func(reply any, err error)
 	obsolete func() bool // may be nil; such a command is dropped without a result
 }
 
-func (c keyCommand) args() []any { return []any{"EVAL", c.script, "1", c.key, c.value, c.ttl} }
+func (c keyCommand) args() []any {
+	if c.ledger != "" {
+		return []any{"EVAL", c.script, "2", c.key, c.ledger, c.value, c.ttl}
+	}
+	return []any{"EVAL", c.script, "1", c.key, c.value, c.ttl}
+}
 
 // sender carries renewals to Redis. With replicas, a command fails unless that many acknowledge it in time. send
 // returns when each command has had its result.
@@ -46,7 +52,7 @@ type singleSender struct {
 }
 
 func (s singleSender) send(ctx context.Context, commands []keyCommand, _ int) {
-	concurrently(s.runtime, commands, func(c keyCommand) { c.done(renewalError(s.redis.Do(ctx, c.args()...))) })
+	concurrently(s.runtime, commands, func(c keyCommand) { c.done(s.redis.Do(ctx, c.args()...)) })
 }
 
 // concurrently calls f for all items at once, and waits for the calls.
@@ -143,7 +149,7 @@ func (p *pipelines) send(ctx context.Context, commands []keyCommand, replicas in
 			}
 		case <-ctx.Done():
 			for _, c := range b.commands {
-				c.done(ctx.Err())
+				c.done(nil, ctx.Err())
 			}
 		}
 	})
@@ -182,7 +188,7 @@ func (p *pipelines) byPrimary(ctx context.Context, commands []keyCommand) (batch
 	for _, c := range commands {
 		node, err := p.cluster.MasterForKey(ctx, c.key)
 		if err != nil {
-			c.done(renewalError(p.Result(ctx, nil, err)))
+			c.done(p.Result(ctx, nil, err))
 			continue
 		}
 		if byNode[node] == nil {
@@ -217,7 +223,7 @@ func (p *pipelines) exec(ctx context.Context, b *batch, replicas, redirections i
 		if reply == nil {
 			err = cmp.Or(err, failure) // a refused handshake is no command's own error
 		} else if renewalError(reply, nil) == errKeyGone {
-			c.done(errKeyGone) // whatever has become of WAIT
+			c.done(reply, nil) // whatever has become of WAIT
 			continue
 		}
 		reply, err = p.Result(ctx, reply, cmp.Or(err, unreplicated))
@@ -225,11 +231,10 @@ func (p *pipelines) exec(ctx context.Context, b *batch, replicas, redirections i
 			next = redirect(next, b.server, c, err)
 			continue
 		}
-		err = renewalError(reply, err)
 		if b.spare && (errors.Is(err, redis.ErrClosed) || errors.Is(err, context.Canceled)) {
 			err = locker.ErrNoReply // the spare has made room for another; the application's client is still open
 		}
-		c.done(err)
+		c.done(reply, err)
 	}
 	concurrently(p.runtime, next, func(b *batch) { p.dial(ctx, *b, replicas, redirections-1) })
 }

@@ -109,7 +109,9 @@ func (r *renewals) start(send func(context.Context, []keyCommand, int), holds []
 	runtime.Go(func() {
 		commands := make([]keyCommand, len(holds))
 		for i, h := range holds {
-			commands[i] = h.renewal(h.token, func(err error) { r.record(h, sent, err) })
+			commands[i] = h.renewal(h.scripts.renew, h.token, func(reply any, err error) {
+				r.record(h, sent, renewalError(reply, err))
+			})
 			commands[i].obsolete = func() bool { return r.obsolete(h, sent) }
 		}
 		wanted := runtime.Context

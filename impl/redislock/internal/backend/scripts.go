@@ -74,10 +74,11 @@ end
 //
 // ARGV[3] is the lease, and ARGV[4] the TTL of the place, or 0 for a call that does not queue. ARGV[5] is the TTL of
 // the offer, and ARGV[6] the number of the attempt.
-//
-// The part before the prelude is a shortcut for an idle name, which does what grant would do. It tolerates an ACL that
-// was written for an earlier release and forbids EXISTS.
-const AcquireScript = `
+const AcquireScript = acquireShortcut + queueHolder + queuePrelude + acquireInTurn
+
+// acquireShortcut does for an idle name what grant would do. It tolerates an ACL that was written for an earlier
+// release and forbids EXISTS.
+const acquireShortcut = `
 if redis.pcall('EXISTS', KEYS[1], KEYS[2], KEYS[5]) == 0 then
   local time = redis.call('TIME')
   local text = time[1] .. string.sub('00000' .. time[2], -6)
@@ -88,7 +89,10 @@ if redis.pcall('EXISTS', KEYS[1], KEYS[2], KEYS[5]) == 0 then
     return token
   end
 end
-` + queueHolder + queuePrelude + `
+`
+
+// acquireInTurn grants the lock if it is the caller's turn, and otherwise keeps the caller's place.
+const acquireInTurn = `
 if redis.call('ZSCORE', ended, id) then return {0, 0, 0} end
 if mine then
   redis.call('PEXPIRE', lock, ARGV[3])

@@ -59,14 +59,14 @@ func (all *spares) remove(address string, s *spare) {
 	}
 }
 
-// failoverAddress is the Addr of a client from redis.NewFailoverClient.
-const failoverAddress = "FailoverClient"
+// BehindSentinel reports whether the options are those of a client from redis.NewFailoverClient.
+func BehindSentinel(server *redis.Options) bool { return server.Addr == "FailoverClient" }
 
 // mayDial allows a spare connection behind Sentinel only if the pool is exhausted. That dialer is part of the client:
 // if it reaches no Sentinel, the client hears of no failover until it dials again, which idle connections put off.
 func (p *pipelines) mayDial(server *redis.Options) bool {
 	client, has := p.Client.(redis.UniversalClient)
-	if !has || server.Addr != failoverAddress {
+	if !has || !BehindSentinel(server) {
 		return true
 	}
 	pool := client.PoolStats()

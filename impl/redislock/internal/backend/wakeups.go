@@ -156,6 +156,16 @@ func (w *wakeups) setSubscription(subscription impl.Subscription) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	w.subscription = subscription
+	w.wakeAllLocked()
+}
+
+func (w *wakeups) wakeAll() {
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	w.wakeAllLocked()
+}
+
+func (w *wakeups) wakeAllLocked() {
 	for _, id := range slices.Sorted(maps.Keys(w.waiters)) {
 		w.runtime.Go(w.waiters[id].wake) // the simulator runs these in turn, which keeps a run deterministic
 	}

@@ -27,6 +27,9 @@ var permanentPhrases = []string{
 var (
 	ErrNotClusterClient = errors.New("the server is part of a Redis Cluster; use redis.NewClusterClient")
 	ErrUnknownPrimary   = errors.New("a Sentinel knows no primary of that name; check MasterName")
+	ErrGraceOnCluster   = errors.New("WithGrace does not work on a Redis Cluster; leave it out, or use one primary")
+	ErrNoInfo           = errors.New("WithGrace needs run_id and master_replid from INFO in a script, " +
+		"which this server refuses; allow INFO, or leave the option out")
 )
 
 // ErrorReply returns the text of the server's error reply in err, or "".
@@ -57,6 +60,7 @@ func Permanent(err error) bool {
 	_, badCertificate := errors.AsType[*tls.CertificateVerificationError](err)
 	reply := strings.ToLower(ErrorReply(err))
 	return badCertificate || errors.Is(err, redis.ErrClosed) || errors.Is(err, ErrNotClusterClient) ||
-		errors.Is(err, ErrUnknownPrimary) || Replied(err, permanentCodes...) ||
+		errors.Is(err, ErrUnknownPrimary) || errors.Is(err, ErrGraceOnCluster) || errors.Is(err, ErrNoInfo) ||
+		Replied(err, permanentCodes...) ||
 		slices.ContainsFunc(permanentPhrases, func(phrase string) bool { return strings.Contains(reply, phrase) })
 }
