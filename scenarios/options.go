@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/base/near"
 )
 
 // WithOptions returns the scenario with some options of one lock set. What it expects of each lock stays the same.
@@ -46,8 +48,75 @@ func (q Quantity) IsOptionOf(lock impl.Entry) bool {
 	return q.IsOption() && (q != VaryServers || lock.Library && !lock.Servers)
 }
 
-// VaryFor is Vary for a known lock. It also takes VaryServers.
+// VaryFor is Vary for a known lock. It also takes VaryServers, and refuses a fault that the result cannot have, such as
+// one of a machine that it lacks.
 func (s *Scenario) VaryFor(lock impl.Entry, values ...Variation) (*Scenario, error) {
+	var texts []string
+	for _, v := range values {
+		if meant := v.Quantity.meantFor(lock, s); meant != "" {
+			return nil, fmt.Errorf("%s has no option %q; did you mean %q?", lock.Name, v.Quantity, meant)
+		}
+		texts = append(texts, v.String())
+	}
+	s, err := s.varyWithServers(lock, values)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.checkFaultsOf(lock.Name); err != nil {
+		return nil, fmt.Errorf("%s: scenario %s: %w", strings.Join(texts, " "), s.Name, err)
+	}
+	return s, nil
+}
+
+// meantFor names the quantity of a scenario that was probably meant by an option which a built-in lock lacks; "" if
+// there is none. The parameters of a user's lock are known only when it runs.
+func (q Quantity) meantFor(lock impl.Entry, s *Scenario) string {
+	if !q.IsOptionOf(lock) || lock.Library ||
+		slices.ContainsFunc(lock.Knobs, func(k impl.Knob) bool { return k.Name == string(q) }) {
+		return ""
+	}
+	names := append(slices.Sorted(maps.Keys(shortFaults)), string(VaryServers))
+	for _, setting := range settings {
+		names = append(names, string(setting))
+	}
+	for _, knob := range lock.Knobs {
+		names = append(names, knob.Name)
+	}
+	meant := near.Names(string(q), names)
+	switch {
+	case q == "network": // the key of a scenario file
+		return string(VaryLatency)
+	case len(meant) != 1 || slices.ContainsFunc(lock.Knobs, func(k impl.Knob) bool { return k.Name == meant[0] }):
+		return "" // the lock's own check lists its options
+	case shortFaults[meant[0]] != faultForm{}:
+		return meant[0] + " " + Client(min(2, s.Clients))
+	}
+	return meant[0]
+}
+
+// checkFaultsOf makes the checks that reading the scenario's file would make of one lock's faults.
+func (s *Scenario) checkFaultsOf(implementation string) error {
+	expectation, _ := s.Expects(implementation)
+	all, err := s.expandServers(s.FaultsFor(expectation))
+	if err != nil {
+		return err
+	}
+	for _, template := range all {
+		fault := template.Low()
+		if err := faults.Validate(faults.Plan{fault}, s.Machines()); err != nil {
+			return errors.New(strings.TrimPrefix(err.Error(), "plan, entry 1: "))
+		}
+		if fault.Kind != faults.FailOver {
+			continue
+		}
+		if err := s.checkFailover(fault); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *Scenario) varyWithServers(lock impl.Entry, values []Variation) (*Scenario, error) {
 	i := slices.IndexFunc(values, func(v Variation) bool { return v.Quantity == VaryServers })
 	if i < 0 || VaryServers.IsOptionOf(lock) {
 		return s.Vary(lock.Name, values...)
@@ -67,10 +136,5 @@ func (s *Scenario) VaryFor(lock impl.Entry, values ...Variation) (*Scenario, err
 	}
 	s = s.Alone(lock.Name)
 	s.Servers = servers
-	for _, fault := range s.Faults {
-		if err := faults.Validate(faults.Plan{fault.Low(), fault.High()}, s.Machines()); err != nil {
-			return nil, fmt.Errorf("%s: scenario %s: %w", values[i], s.Name, err)
-		}
-	}
 	return s, nil
 }

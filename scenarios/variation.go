@@ -7,7 +7,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
+	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/base/near"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -45,6 +48,11 @@ func ParseQuantity(text string) (Quantity, error) {
 	case short, strings.Contains(text, varied), IsName(string(q)):
 		return q, nil
 	}
+	if name, node, _ := strings.Cut(string(q), " "); IsName(node) {
+		if meant := near.Names(name, slices.Sorted(maps.Keys(shortFaults))); len(meant) == 1 {
+			return "", fmt.Errorf("%q cannot be varied; did you mean %q?", q, meant[0]+" "+node)
+		}
+	}
 	return "", fmt.Errorf("%q cannot be varied: want %s, a lock's option, \"skew NODE\", \"drift NODE\", \"pause NODE\", "+
 		"or a fault with ? for its number, such as %q", q, strings.Trim(strings.ReplaceAll(fmt.Sprint(settings), " ", ", "),
 		"[]"), "pause c1 for ? at 2s")
@@ -81,6 +89,10 @@ func ParseVariations(text string) ([]Variation, error) {
 		}
 		all = append(all, v)
 	}
+	absolute := func(v Variation) bool { return !v.isInLeases() && v.Number() != 0 }
+	if slices.ContainsFunc(all, Variation.isInLeases) && slices.ContainsFunc(all, absolute) {
+		return nil, fmt.Errorf("%s: the values cannot share an axis; give all of them in leases, or none", q)
+	}
 	place := Places(all)
 	slices.SortStableFunc(all, func(a, b Variation) int { return cmp.Compare(place(a), place(b)) })
 	return all, nil
@@ -94,18 +106,36 @@ func (v Variation) check() (err error) {
 		err = fmt.Errorf("%s: want durations or whole numbers", v)
 	case short:
 	case v.Quantity == VaryLease, v.Quantity == VaryWork, v.Quantity == VaryThink:
-		_, err = v.span()
+		_, err = v.span(nominalLease)
 	default:
-		_, err = v.Apply(&Scenario{Programs: map[string]Program{}})
+		_, err = v.Apply(&Scenario{Lease: nominalLease, Programs: map[string]Program{}})
 	}
 	return err
+}
+
+// nominalLease stands in for the lease where a value in leases is read without a scenario.
+const nominalLease = time.Second
+
+// isInLeases reports whether the value is a time such as "0.5 leases".
+func (v Variation) isInLeases() bool {
+	text := faults.InLeases(v.Value, nominalLease)
+	_, err := parseSpans(text, quantity.ParseDuration)
+	return err == nil && text != v.Value
+}
+
+// valueFor is the value as a scenario with this lease has it.
+func (v Variation) valueFor(lease time.Duration) string {
+	if v.isInLeases() {
+		return faults.InLeases(v.Value, lease)
+	}
+	return v.Value
 }
 
 // String renders the variation as "clients=4".
 func (v Variation) String() string { return string(v.Quantity) + "=" + v.Value }
 
 // Number is the value as a number, of nanoseconds if it is a time; of a range, its middle. It is for axes and for
-// order. A word, such as an option's "on", is 0.
+// order. A word, such as an option's "on", is 0, and a lease counts as a second.
 func (v Variation) Number() int64 {
 	n, _ := v.number()
 	return n
@@ -129,21 +159,23 @@ func Places(values []Variation) func(Variation) int64 {
 }
 
 func (v Variation) number() (n int64, ok bool) {
-	if n, err := strconv.ParseInt(strings.TrimSuffix(strings.TrimSuffix(v.Value, "ppm"), "%"), 10, 64); err == nil {
-		return n, true
-	}
-	r, err := parseSpans(v.Value, quantity.ParseDuration)
+	r, err := parseSpans(v.valueFor(nominalLease), func(end string) (time.Duration, error) {
+		if n, err := strconv.ParseInt(strings.TrimSuffix(strings.TrimSuffix(end, "ppm"), "%"), 10, 64); err == nil {
+			return time.Duration(n), nil
+		}
+		return quantity.ParseDuration(end)
+	})
 	return int64(r.Min/2 + r.Max/2 + (r.Min%2+r.Max%2)/2), err == nil
 }
 
 // span reads the value of a quantity that is a time.
-func (v Variation) span() (sim.Range, error) {
-	r, err := parseRange(v.Value)
+func (v Variation) span(lease time.Duration) (sim.Range, error) {
+	r, err := parseRange(v.valueFor(lease))
 	switch {
-	case v.Quantity == VaryLease && (err != nil || r.Min != r.Max || r.Min == 0):
+	case v.Quantity == VaryLease && (err != nil || v.isInLeases() || r.Min != r.Max || r.Min == 0):
 		return r, fmt.Errorf("%s: want durations above zero, such as 500ms", v)
 	case err != nil:
-		return r, fmt.Errorf("%s: want durations or ranges, such as 1ms or 1ms..3ms", v)
+		return r, fmt.Errorf("%s: want durations or ranges, such as 1ms, 1ms..3ms or 0.5 leases", v)
 	}
 	return r, nil
 }
@@ -195,7 +227,7 @@ func (v Variation) Apply(s *Scenario) (*Scenario, error) {
 }
 
 func (v Variation) withSpan(s *Scenario) (*Scenario, error) {
-	r, err := v.span()
+	r, err := v.span(s.Lease)
 	if err != nil {
 		return nil, err
 	}
@@ -238,7 +270,7 @@ func (v Variation) withOption(s *Scenario) (*Scenario, error) {
 	for i, e := range s.Implementations {
 		knobs := map[string]string{}
 		maps.Copy(knobs, e.Knobs)
-		knobs[string(v.Quantity)] = v.Value
+		knobs[string(v.Quantity)] = v.valueFor(s.Lease)
 		varied.Implementations[i].Knobs = knobs
 	}
 	return &varied, nil

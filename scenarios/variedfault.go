@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // varied stands for the number of a fault.
@@ -61,6 +63,11 @@ func (q Quantity) Resolve(s *Scenario, implementation string) (Quantity, error) 
 // Fault parses the fault with this value for its ?. If the value is zero and there is no such fault of size zero,
 // absent is true, and the fault has some other size.
 func (v Variation) Fault() (fault faults.Template, absent bool, err error) {
+	return v.FaultWithLease(0)
+}
+
+// FaultWithLease is Fault for a fault or a value that may have times in leases.
+func (v Variation) FaultWithLease(lease time.Duration) (fault faults.Template, absent bool, err error) {
 	before, after, found := strings.Cut(string(v.Quantity), varied)
 	if !found {
 		return fault, false, fmt.Errorf("%q: want a fault with ? for its number, such as %q", v.Quantity,
@@ -70,8 +77,21 @@ func (v Variation) Fault() (fault faults.Template, absent bool, err error) {
 	if strings.HasPrefix(after, "ppm") {
 		value = strings.TrimSuffix(value, "ppm")
 	}
-	fault, err = faults.ParseTemplate(before + value + after)
+	if strings.IndexAny(value, "+-") == 0 {
+		if start, behind := strings.CutSuffix(before, "-"); behind {
+			return fault, false, fmt.Errorf("%s: the fault has a minus sign already; for values with a sign, vary %q", v,
+				start+"+"+varied+after)
+		}
+		before = strings.TrimSuffix(before, "+")
+	}
+	parse := func(size string) (faults.Template, error) {
+		return faults.ParseTemplate(faults.InLeases(before+size+after, lease))
+	}
+	fault, err = parse(value)
 	n, numeric := v.number()
+	if !numeric && strings.HasPrefix(after, " lease") {
+		n, numeric = quantity.ParseBillionths(value)
+	}
 	switch {
 	case err == nil && !numeric:
 		return fault, false, fmt.Errorf("%s: want whole numbers or durations", v)
@@ -79,7 +99,7 @@ func (v Variation) Fault() (fault faults.Template, absent bool, err error) {
 		return fault, false, nil
 	case numeric && n == 0:
 		for _, size := range []string{"1s", "1", "1ppm"} {
-			if like, err := faults.ParseTemplate(before + size + after); err == nil {
+			if like, err := parse(size); err == nil {
 				return like, true, nil
 			}
 		}
@@ -97,7 +117,7 @@ func (v Variation) withFault(s *Scenario) (*Scenario, error) {
 	if err != nil {
 		return nil, err
 	}
-	fault, absent, err := v.Fault()
+	fault, absent, err := v.FaultWithLease(s.Lease)
 	if err != nil {
 		return nil, err
 	}

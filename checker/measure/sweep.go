@@ -37,6 +37,10 @@ type SweepRun struct {
 	// RoundTrip is that of the real server to which the scenario was fitted; 0 = it was not.
 	RoundTrip time.Duration
 	Workload  *Workload // nil = unknown
+	// MissedFault says that a varied fault was not injected, because its trigger did not occur in time.
+	MissedFault bool
+	// Unchecked lists the words of Find that are not checked for this lock.
+	Unchecked []string
 }
 
 // Workload is what the clients of a run do, as far as a comparison of locks depends on it.

@@ -167,6 +167,9 @@ type sweepCell struct {
 	scenario *scenarios.Scenario
 	task     task
 	labels   measure.SweepRun
+
+	lock         impl.Entry
+	variedFaults []variedFault
 }
 
 func (c *sweepCell) result(seed uint64, a *answer) measure.SweepRun {
@@ -174,6 +177,9 @@ func (c *sweepCell) result(seed uint64, a *answer) measure.SweepRun {
 	run.Seed, run.Summary, run.Result, run.Shown = seed, a.Summary, a.Result, a.shown()
 	if problems := slices.Concat(a.Failures.First, a.Crashes.First); len(problems) > 0 {
 		run.Error = problems[0].Text
+	}
+	if run.Summary != nil {
+		run.MissedFault, run.Unchecked = c.missedFault(&a.Tally), c.unchecked(&a.Tally)
 	}
 	return run
 }
@@ -228,7 +234,7 @@ func (s *Sweep) plan() (cells []sweepCell, err error) {
 			labels.Workload = workloadOf(varied, lock)
 			cells = append(cells, sweepCell{varied, task{
 				Scenario: string(varied.YAML()), Implementation: e.Implementation, Transport: s.Transport, Measured: true,
-			}, labels})
+			}, labels, lock, e.variedFaults(varied, values)})
 		}
 	}
 	return cells, nil

@@ -1,0 +1,97 @@
+package scenarios
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock/impl"
+)
+
+const variedScenario = `name: varied
+lock: {lease: 200ms}
+clients: 2
+program:
+  others: [wait 1ms, lock, work 1ms, unlock]
+faults: clock c1 offset -5ms
+`
+
+// varyText applies each value of a text to variedScenario.
+func varyText(t *testing.T, text string) (all []*Scenario, _ error) {
+	t.Helper()
+	s, err := Parse("varied.yaml", []byte(variedScenario))
+	if err != nil {
+		t.Fatal(err)
+	}
+	values, err := ParseVariations(text)
+	if err != nil {
+		return nil, err
+	}
+	for _, v := range values {
+		varied, err := s.VaryFor(impl.Entry{Name: "some/lock", Knobs: []impl.Knob{{Name: "retry"}}}, v)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, varied)
+	}
+	return all, nil
+}
+
+func TestVariedFaultsTakeTheValuesOfAScenario(t *testing.T) {
+	for text, want := range map[string][]string{
+		"skew c2=+1s,-100ms,0s":                {"clock c2 offset -100ms", "clock c2 offset +0s", "clock c2 offset +1s"},
+		"skew c2=-1s..1s":                      {"clock c2 offset -1s..+1s"},
+		"skew c2=0.5 leases,-1 lease":          {"clock c2 offset -200ms", "clock c2 offset +100ms"},
+		"skew c1=7ms":                          {"clock c1 offset -7ms"},
+		"clock c1 offset +?=-7ms,7ms":          {"clock c1 offset -7ms", "clock c1 offset +7ms"},
+		"drift c2=100..300ppm,-200ppm":         {"clock c2 drift -200ppm", "clock c2 drift +100ppm..+300ppm"},
+		"pause c2 for ? at 1 lease=2 leases":   {"pause c2 for 400ms at 200ms"},
+		"pause c2 for ? leases at 1s=1.5,0.25": {"pause c2 for 50ms at 1s", "pause c2 for 300ms at 1s"},
+	} {
+		all, err := varyText(t, text)
+		var got []string
+		for _, s := range all {
+			got = append(got, strings.TrimSuffix(s.Faults[len(s.Faults)-1].Certain().String(), " at start"))
+		}
+		if err != nil || !slices.Equal(got, want) {
+			t.Errorf("%s gives %q (%v), want %q", text, got, err, want)
+		}
+	}
+}
+
+func TestVariedTimesInLeases(t *testing.T) {
+	for text, read := range map[string]func(*Scenario) string{
+		"work=0.5 leases":    func(s *Scenario) string { return s.Programs["c1"].Steps[2].For.Max.String() },
+		"think=0..0.5 lease": func(s *Scenario) string { return s.Programs["c1"].Steps[0].For.Max.String() },
+		"latency=0.5 leases": func(s *Scenario) string { return s.Latency.Min.String() },
+		"retry=0.5 leases":   func(s *Scenario) string { return s.Implementations[0].Knobs["retry"] },
+	} {
+		all, err := varyText(t, text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, want := read(all[0]), (100 * time.Millisecond).String(); got != want {
+			t.Errorf("%s gives %s, want %s", text, got, want)
+		}
+	}
+}
+
+func TestImpossibleVariationsNameWhatWasMeant(t *testing.T) {
+	for text, want := range map[string]string{
+		"skew c9=1s":           `no machine "c9"; there are`,
+		"crash rediss at ?=1s": `did you mean "redis"?`,
+		"skew=1s":              `did you mean "skew c2"?`,
+		"skwe c1=1s":           `did you mean "skew c1"?`,
+		"client=2":             `did you mean "clients"?`,
+		"network=1ms":          `did you mean "latency"?`,
+		"skew c1=-1s":          `vary "clock c1 offset +?`,
+		"work=1ms,1 lease":     "all of them in leases, or none",
+		"lease=2 leases":       "want durations above zero",
+		"work=-1ms":            "want durations",
+	} {
+		if _, err := varyText(t, text); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: the error is %v, want %s", text, err, want)
+		}
+	}
+}
