@@ -40,9 +40,9 @@ type looseLabel struct {
 type labelRank int
 
 const (
-	requiredLabel labelRank = iota // drawn even where there is none
+	requiredLabel labelRank = iota
 	endLabel
-	innerLabel
+	innerLabel // left out where there is no room next to its point; the others then move further away
 )
 
 const (
@@ -87,6 +87,9 @@ func (a *annotations) Plot(c draw.Canvas, p *plot.Plot) {
 	for _, s := range a.around {
 		for _, at := range s.dots {
 			box := square(place(at), 3)
+			if isFlawMark(s) {
+				box = square(place(at), flawRadius)
+			}
 			if s.dot.Shape == (arrow{}) {
 				box.Max.Y += 2 * s.dot.Radius
 			}
@@ -98,16 +101,10 @@ func (a *annotations) Plot(c draw.Canvas, p *plot.Plot) {
 			}
 		}
 	}
+	room := labelRoom{canvas: &c, marks: taken, strokes: strokes}
 	byRank := func(a, b looseLabel) int { return cmp.Compare(a.rank, b.rank) }
 	for _, label := range slices.SortedStableFunc(slices.Values(a.labels), byRank) {
-		look := style(smallSize)
-		look.Color = label.color
-		text := fit(label.text, look, 80)
-		box, free := bestBeside(&c, place(label.at), 3.5+label.clearance, look.Width(text), taken, strokes)
-		if free || label.rank == requiredLabel {
-			c.FillText(look, vg.Point{X: box.Min.X + 1, Y: box.Min.Y - 0.5}, text)
-			taken = append(taken, box)
-		}
+		room.write(label, place(label.at))
 	}
 }
 
@@ -131,23 +128,4 @@ func along(from, to vg.Point) (samples []vg.Rectangle) {
 		samples = append(samples, square(from.Add(way.Scale(vg.Length(i)/vg.Length(n))), 0.5))
 	}
 	return samples
-}
-
-// bestBeside finds the box for a text beside a point that covers the fewest marks and labels, and then the fewest
-// lines. It reports whether that covers nothing.
-func bestBeside(c *draw.Canvas, at vg.Point, gap, width vg.Length, taken, strokes []vg.Rectangle) (vg.Rectangle, bool) {
-	const covering, outside = 1 << 10, 1 << 20
-	half, best, least := vg.Point{X: width/2 + 1, Y: smallSize / 2}, vg.Rectangle{}, math.MaxInt
-	for _, side := range [][2]vg.Length{{1, 0}, {0, 1}, {0, -1}, {-1, 0}, {1, 1}, {1, -1}, {-1, 1}, {-1, -1}} {
-		middle := at.Add(vg.Point{X: side[0] * (half.X + gap), Y: side[1] * (half.Y + gap)})
-		box := vg.Rectangle{Min: middle.Sub(half), Max: middle.Add(half)}
-		cost := covering*overlaps(box, taken) + overlaps(box, strokes)
-		if !c.Contains(box.Min) || !c.Contains(box.Max) {
-			cost += outside
-		}
-		if cost < least {
-			best, least = box, cost
-		}
-	}
-	return best, least == 0
 }

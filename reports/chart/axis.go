@@ -2,7 +2,6 @@ package chart
 
 import (
 	"math"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -22,6 +21,9 @@ type axis struct {
 	shrinks     bool // high bounds the error bars, and the axis ends above the data
 	percent     bool // its values are shares
 	lanes       bool // it has names instead of a scale
+	// labelRows is how many rows the labels of a horizontal axis may fill; 0 = one. It is set where the ticks are the
+	// values of a sweep.
+	labelRows int
 }
 
 func (a axis) set(to *plot.Axis) {
@@ -35,30 +37,6 @@ func (a axis) set(to *plot.Axis) {
 	if a.lanes {
 		to.Tick.Length = 0
 	}
-}
-
-// spaced leaves out the labels of a horizontal axis for which there is no room after the one before.
-type spaced struct {
-	axis  axis
-	width vg.Length
-}
-
-// Ticks implements plot.Ticker.
-func (s spaced) Ticks(low, high float64) []plot.Tick {
-	ticks := slices.Clone(s.axis.ticks.Ticks(low, high)) // a figure is drawn at several widths
-	next := vg.Length(math.Inf(-1))
-	for i := range ticks {
-		if ticks[i].Label == "" {
-			continue
-		}
-		half := style(labelSize).Width(ticks[i].Label)/2 + 4
-		if at := s.width * vg.Length(s.axis.fraction(ticks[i].Value)); at-half < next {
-			ticks[i].Label = ""
-		} else {
-			next = at + half
-		}
-	}
-	return ticks
 }
 
 // laneAxis has a lane of height 1 for each name, the first on top. Counts stand below the names, which then
@@ -77,6 +55,15 @@ func laneAxis(names []string, counts ...string) axis {
 		ticks = append(ticks, plot.Tick{Value: lane(i, len(names)), Label: label})
 	}
 	return axis{low: -0.5, high: float64(len(names)) - 0.5, ticks: ticks, lanes: true}
+}
+
+// lanesHeight is the least at which the names of the lanes stay apart.
+func (a axis) lanesHeight() vg.Length {
+	ticks, lines := a.ticks.Ticks(a.low, a.high), 1
+	for _, tick := range ticks {
+		lines = max(lines, strings.Count(tick.Label, "\n")+1)
+	}
+	return (tickRowHeight*vg.Length(lines) + 2) * vg.Length(len(ticks))
 }
 
 // lane is the middle of a lane.

@@ -152,6 +152,7 @@ func handoffs(f *Figure, all []pooled) (*Figure, error) {
 		extremes.dots = append(extremes.dots, plotter.XY{X: at(0), Y: y}, plotter.XY{X: at(1000), Y: y})
 	}
 	f.y, f.height = laneAxis(names, counts...), frameHeight+38*vg.Length(max(len(all), 2))
+	f.leastHeight = frameHeight + f.y.lanesHeight()
 	if intervals.drawn > 0 {
 		bars.name = "interval of the median"
 	}

@@ -1,7 +1,6 @@
 package chart
 
 import (
-	"cmp"
 	"image/color"
 	"image/png"
 	"io"
@@ -70,6 +69,10 @@ type Figure struct {
 	heading, remarks string
 
 	paper vg.Length // the width on paper; 0 = it is for a screen
+	// wantedHeight is that of the whole figure; 0 = it follows from the content. The plot with a title then needs
+	// leastHeight; 0 = its height, or else leastPlotHeight.
+	wantedHeight, leastHeight vg.Length
+	notesMoved                bool // there is no text below the legend
 }
 
 // diagram is a drawing without axes, whose height follows from its width.
@@ -171,16 +174,13 @@ func (f *Figure) size() (width, height vg.Length) {
 // layout is the width and the height in which the figure is laid out, and how much smaller it is drawn.
 func (f *Figure) layout() (width, height, scale vg.Length) {
 	width = f.inner() + 2*f.edge()
-	height = cmp.Or(f.height, min(plotHeight, width*2/3))
-	if f.diagram != nil {
-		height = f.diagram.height(f.inner()) + f.diagramTitle()
-	}
-	height = height + 2*f.edge() + labelHeight*vg.Length(f.labelRows()) +
-		textRow*vg.Length(f.scale.rows(f.inner())+len(f.legend())) + lineHeight*vg.Length(len(f.lines()))
+	scale = 1
 	if f.paper > 0 {
-		return width, height, paperScale
+		scale = paperScale
 	}
-	return width, height, 1
+	around := 2*f.edge() + labelHeight*vg.Length(f.labelRows()) +
+		textRow*vg.Length(f.scale.rows(f.inner())+len(f.legend())) + lineHeight*vg.Length(len(f.lines()))
+	return width, f.bodyHeight(width, around, scale) + around, scale
 }
 
 // edge is the white border.
@@ -238,10 +238,14 @@ func (f *Figure) drawBody(c draw.Canvas) {
 		if f.title == "" { // gonum/plot leaves the room for the labels of faults only below a title
 			c = draw.Crop(c, 0, 0, 0, -labelHeight*vg.Length(f.labelRows()))
 		}
+		if f.title == "" && slices.ContainsFunc(f.series, isFlawMark) { // for such a mark at the top
+			c = draw.Crop(c, 0, 0, 0, -flawRadius)
+		}
 		if f.paper > 0 { // for marks at the end of the axis
 			c = draw.Crop(c, 0, -markRadius, 0, 0)
 		}
-		f.plot().Draw(f.labelAxes(c))
+		c = f.labelAxes(c)
+		f.plot(c).Draw(c)
 		return
 	}
 	title := bold(titleSize)
@@ -290,6 +294,9 @@ var wordWithUnit = regexp.MustCompile(`\S*\d (%|[mµn]?s\b)\S*|\S+`)
 
 // lines breaks the warning and the caption, or in print the note, into lines that fit.
 func (f *Figure) lines() (lines []textLine) {
+	if f.notesMoved {
+		return nil
+	}
 	below := textLine{f.caption + f.unlabelled(), grey}
 	if f.paper > 0 {
 		below.text = f.note + f.unlabelled()
@@ -309,8 +316,8 @@ func (f *Figure) lines() (lines []textLine) {
 	return lines
 }
 
-// plot is the part of the figure that gonum/plot lays out.
-func (f *Figure) plot() *plot.Plot {
+// plot is the part of the figure that gonum/plot lays out on a canvas.
+func (f *Figure) plot(c draw.Canvas) *plot.Plot {
 	p := plot.New()
 	p.Title.TextStyle.Font = style(titleSize).Font
 	p.Title.TextStyle.Font.Weight = font.WeightBold
@@ -318,7 +325,11 @@ func (f *Figure) plot() *plot.Plot {
 	p.Title.Padding = 8 + labelHeight*vg.Length(f.labelRows())
 	f.x.set(&p.X)
 	f.y.set(&p.Y)
-	p.X.Tick.Marker = spaced{f.x, f.inner() - axisLeft}
+	// The labels take room from the axes, and so from themselves. With all of them in one row, the width is the least.
+	p.X.Tick.Marker = spaced{f.x, min(f.inner()-axisLeft, p.DataCanvas(c).Size().X)}
+	if !f.y.lanes && f.y.labelRows == 0 {
+		p.Y.Tick.Marker = thinned{f.y, p.DataCanvas(c).Size().Y}
+	}
 	pale := draw.LineStyle{Color: paleGrey, Width: 0.5}
 	grid := &plotter.Grid{Vertical: pale, Horizontal: pale}
 	p.Add(grid)

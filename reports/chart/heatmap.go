@@ -129,9 +129,6 @@ func (h heat) draw(s *sweep, scale *colorBar) *Figure {
 		x: ordinalAxis(s.quantityLabel(s.first.Quantity), s.values), y: ordinalAxis(s.quantityLabel(second), rows),
 		rows: [][]string{{"implementation", s.first.Quantity, second, h.kind.column, "ci_low", "ci_high", "runs"}},
 	}
-	if needed := frameHeight + heatRowHeight*vg.Length(len(rows)); len(rows) > 4 {
-		f.height = needed
-	}
 	fewer, intervals := 0, false
 	for _, c := range s.cells {
 		e, known := h.point(c)
@@ -148,6 +145,7 @@ func (h heat) draw(s *sweep, scale *colorBar) *Figure {
 		f.rows = append(f.rows, slices.Concat([]string{lock, c.Value, rows[row].text}, decimalsOf(e.value, e.low, e.high),
 			[]string{strconv.Itoa(e.runs)}))
 	}
+	f.fitRows(len(rows))
 	missing := len(rows)*len(s.values) - len(f.series)
 	if missing > 0 { // the cells that have a value cover it
 		f.series = slices.Insert(f.series, 0, series{
@@ -169,8 +167,17 @@ func (h heat) draw(s *sweep, scale *colorBar) *Figure {
 	return f
 }
 
-// heatRowHeight has room for three lines of text.
-const heatRowHeight = 3*smallSize + 4
+// fitRows makes the rows of a heat map high enough for the texts of its cells, and for at least three lines.
+func (f *Figure) fitRows(rows int) {
+	lines := 3
+	for _, cell := range f.series {
+		lines = max(lines, len(cell.texts))
+	}
+	f.leastHeight = max(leastPlotHeight, frameHeight+(vg.Length(lines)*smallSize+4)*vg.Length(rows))
+	if rows*lines > 12 {
+		f.height = f.leastHeight
+	}
+}
 
 func (h heat) note(s *sweep) string {
 	if h.kind.quantile > 0 {
@@ -191,12 +198,14 @@ func (h heat) texts(c *sweepCell, e estimate, full int) []placedText {
 			text: fmt.Sprintf("%d of %d", found, e.runs), narrow: fmt.Sprintf("%d/%d", found, e.runs),
 		})
 	}
+	flawed := h.kind.flawsOf(c)
+	for _, f := range flawed {
+		texts = append(texts, placedText{text: f.word})
+	}
 	if c.stuckGroup != nil {
-		words := strings.TrimPrefix(fmt.Sprintf("%s, %d stuck", flawWords(h.kind.flawsOf(c)), c.stuckGroup.Measured), ", ")
-		texts = append(texts, placedText{text: words})
-	} else if words := flawWords(h.kind.flawsOf(c)); words != "" { // there is no room for the interval too
-		texts = append(texts, placedText{text: words})
-	} else if h.kind.quantile > 0 && e.low < e.high {
+		texts = append(texts, placedText{text: fmt.Sprintf("%d stuck", c.stuckGroup.Measured)})
+		full -= c.stuckGroup.Measured
+	} else if len(flawed) == 0 && h.kind.quantile > 0 && e.low < e.high { // the words of flaws leave it no room
 		interval := spanWords(h.text(e.low), h.text(e.high))
 		texts = append(texts, placedText{text: interval, narrow: strings.Replace(interval, " to ", "-", 1), optional: true})
 	}

@@ -1,73 +1,20 @@
 package chart
 
 import (
+	"fmt"
 	"math"
-	"math/cmplx"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"gonum.org/v1/plot/font"
 	"gonum.org/v1/plot/vg"
-	"gonum.org/v1/plot/vg/recorder"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/sample"
 )
-
-// inkCanvas records the boxes of what is drawn, in points on paper. A point z is drawn at z*turn + shift.
-type inkCanvas struct {
-	recorder.Canvas
-
-	turn, shift complex128
-	saved       [][2]complex128
-	shapes      []vg.Rectangle // the first is the background
-	texts       []vg.Rectangle
-	words       []string
-}
-
-func complexOf(p vg.Point) complex128 { return complex(float64(p.X), float64(p.Y)) }
-
-func (c *inkCanvas) Push()                { c.saved = append(c.saved, [2]complex128{c.turn, c.shift}) }
-func (c *inkCanvas) Rotate(angle float64) { c.turn *= cmplx.Rect(1, angle) }
-func (c *inkCanvas) Scale(x, _ float64)   { c.turn *= complex(x, 0) }
-func (c *inkCanvas) Translate(p vg.Point) { c.shift += complexOf(p) * c.turn }
-func (c *inkCanvas) Stroke(path vg.Path)  { c.Fill(path) }
-
-func (c *inkCanvas) Pop() {
-	last := len(c.saved) - 1
-	c.turn, c.shift, c.saved = c.saved[last][0], c.saved[last][1], c.saved[:last]
-}
-
-func (c *inkCanvas) box(points ...vg.Point) vg.Rectangle {
-	far := vg.Length(math.Inf(1))
-	box := vg.Rectangle{Min: vg.Point{X: far, Y: far}, Max: vg.Point{X: -far, Y: -far}}
-	for _, p := range points {
-		z := complexOf(p)*c.turn + c.shift
-		x, y := vg.Length(real(z)), vg.Length(imag(z))
-		box.Min = vg.Point{X: min(box.Min.X, x), Y: min(box.Min.Y, y)}
-		box.Max = vg.Point{X: max(box.Max.X, x), Y: max(box.Max.Y, y)}
-	}
-	return box
-}
-
-func (c *inkCanvas) Fill(path vg.Path) {
-	var points []vg.Point
-	for _, part := range path {
-		if around := square(part.Pos, part.Radius); part.Type != vg.CloseComp {
-			points = append(points, around.Min, around.Max)
-		}
-	}
-	c.shapes = append(c.shapes, c.box(points...))
-}
-
-// FillString takes a line from its descenders to the top of its capitals.
-func (c *inkCanvas) FillString(face font.Face, at vg.Point, text string) {
-	size := face.Font.Size
-	low, high := at.Sub(vg.Point{Y: 0.21 * size}), at.Add(vg.Point{X: face.Width(text), Y: 0.73 * size})
-	c.texts = append(c.texts, c.box(low, high))
-	c.words = append(c.words, text)
-}
 
 // everyFigure has one figure of each kind.
 func everyFigure(t *testing.T) map[string]*Figure {
@@ -120,36 +67,217 @@ func everyFigure(t *testing.T) map[string]*Figure {
 	return all
 }
 
-func TestLayoutInPrint(t *testing.T) {
+// checkLayout reports what is drawn at the edge or on another text, and each label that is not drawn in full.
+func checkLayout(t *testing.T, name string, f *Figure) {
+	t.Helper()
 	const clearance = 0.7 * vg.Millimeter
+	ink := &inkCanvas{turn: 1}
+	f.draw(ink)
+	width, height := f.size()
+	inside := func(r vg.Rectangle) bool {
+		return min(r.Min.X, r.Min.Y, width-r.Max.X, height-r.Max.Y) >= clearance
+	}
+	for _, shape := range ink.shapes[1:] {
+		if !inside(shape) {
+			t.Errorf("%s: a shape at %v is at the edge of %v by %v", name, shape, width, height)
+		}
+	}
+	for i, text := range ink.texts {
+		if !inside(text) {
+			t.Errorf("%s: %q at %v is at the edge of %v by %v", name, ink.words[i], text, width, height)
+		}
+		if overlaps(text, ink.texts[:i]) > 0 {
+			t.Errorf("%s: %q lies on another text", name, ink.words[i])
+		}
+	}
+	drawn := strings.Join(strings.Fields(strings.Join(ink.words, " ")), "")
+	for label, times := range requiredLabels(f) {
+		if strings.Count(drawn, strings.Join(strings.Fields(label), "")) < times {
+			t.Errorf("%s: the label %q is missing", name, label)
+		}
+	}
+	if f.x.labelRows > 0 {
+		for _, tick := range f.x.ticks.Ticks(f.x.low, f.x.high) {
+			if !slices.Contains(ink.words, tick.Label) {
+				t.Errorf("%s: the value %q has no label", name, tick.Label)
+			}
+		}
+	}
+	legend := f.legend()
+	for _, row := range legend {
+		for i, e := range row {
+			if e.left != legend[0][i].left || i > 0 && e.left < row[i-1].left+row[i-1].legendWidth() {
+				t.Errorf("%s: the legend's %q is out of its column", name, e.name)
+			}
+		}
+	}
+}
+
+// requiredLabels counts the texts that a figure must show.
+func requiredLabels(f *Figure) map[string]int {
+	labels := map[string]int{f.y.label: 1}
+	if len(wrapName(f.x.label, f.inner()/2)) == 1 { // the lines of a longer one are drawn from the bottom up
+		labels[f.x.label] = 1
+	}
+	for _, s := range f.series {
+		labels[s.name] = 1
+		for _, cell := range s.texts {
+			if !cell.optional && cell.narrow == "" {
+				labels[cell.text]++
+			}
+		}
+	}
+	for _, label := range f.loose.labels {
+		if label.rank != innerLabel {
+			labels[label.text]++
+		}
+	}
+	if f.y.lanes || f.y.labelRows > 0 {
+		for _, tick := range f.y.ticks.Ticks(f.y.low, f.y.high) {
+			labels[tick.Label] = 1
+		}
+	}
+	return labels
+}
+
+// checkInPrint checks a figure at the widths of one and two columns, with its own height and with the least.
+func checkInPrint(t *testing.T, name string, f *Figure) {
+	t.Helper()
+	for _, width := range []vg.Length{85, 180} {
+		printed := f.ForPaper(width*vg.Millimeter, "")
+		checkLayout(t, fmt.Sprintf("%s, %v mm", name, width), printed)
+		checkLayout(t, fmt.Sprintf("%s, %v mm, lowest", name, width), printed.WithoutNotes().WithHeight(1))
+	}
+}
+
+func TestLayoutInPrint(t *testing.T) {
 	for name, f := range everyFigure(t) {
-		f = f.ForPaper(85*vg.Millimeter, "")
-		ink := &inkCanvas{turn: 1}
-		f.draw(ink)
-		width, height := f.size()
-		inside := func(r vg.Rectangle) bool {
-			return min(r.Min.X, r.Min.Y, width-r.Max.X, height-r.Max.Y) >= clearance
-		}
-		for _, shape := range ink.shapes[1:] {
-			if !inside(shape) {
-				t.Errorf("%s: a shape at %v is at the edge of %v by %v", name, shape, width, height)
-			}
-		}
-		for i, text := range ink.texts {
-			if !inside(text) {
-				t.Errorf("%s: %q at %v is at the edge of %v by %v", name, ink.words[i], text, width, height)
-			}
-			if overlaps(text, ink.texts[:i]) > 0 {
-				t.Errorf("%s: %q lies on another text", name, ink.words[i])
-			}
-		}
-		legend := f.legend()
-		for _, row := range legend {
-			for i, e := range row {
-				if e.left != legend[0][i].left || i > 0 && e.left < row[i-1].left+row[i-1].legendWidth() {
-					t.Errorf("%s: the legend's %q is out of its column", name, e.name)
+		checkInPrint(t, name, f)
+	}
+}
+
+var sixLocks = []string{
+	"redis/getset", "redis/getset-classic", "redis/getset-repaired", "zk/fair", "zk/fair-repaired", "zk/polling",
+}
+
+// crowdedSweep has an axis that is not to scale. Its locks lie close together, and some runs are unsafe or stuck.
+func crowdedSweep(t *testing.T, locks []string, besides ...string) *SweepTotals {
+	measured := sampleOf(t, busy(4, 160, ""), "").Summary()
+	totals := &SweepTotals{}
+	for i, lock := range locks {
+		for _, other := range besides {
+			for k, value := range []string{"-100ms", "0s", "1ms", "5ms", "20ms", "100ms", "300ms"} {
+				skew, _ := time.ParseDuration(value)
+				for seed := range 3 {
+					m := *measured
+					m.Got, m.Requests, m.WakeUps, m.Busy = m.Got+9*k+4*i+seed, m.Handed*(2+i+k), m.Handed*i+k, m.Span/9
+					m.Waits = slices.Clone(m.Waits)
+					for w := range m.Waits {
+						m.Waits[w] += m.Waits[w] * int64(i+k) / 4
+					}
+					run := measure.SweepRun{
+						Scenario: "crowded", Implementation: lock, Quantity: "skew c2", Value: value, Number: int64(skew),
+						Besides: other, Seed: uint64(seed + 1), Result: checker.Holds, Summary: &m, Profile: "some",
+					}
+					if seed == 0 && i%3 == 0 && k%3 == 0 {
+						run.Result, run.Shown, m.Got = checker.Violated, []string{"lost-wakeup"}, 2+i
+					} else if seed == 1 && i < 3 && k > 3 {
+						run.Result, run.Shown = checker.Violated, []string{"mutual-exclusion"}
+						m.Overlaps, m.MostHolders = measure.Distribution{int64(4+i) * 1e6}, 2
+					}
+					totals.count(&run)
 				}
 			}
+		}
+	}
+	return totals
+}
+
+func TestLayoutWithOneLockAndWithSix(t *testing.T) {
+	long.ForChange(t)
+	race, _ := getSetRace(t, 5)
+	for _, locks := range [][]string{sixLocks[:1], sixLocks} {
+		name := func(kind string) string { return fmt.Sprintf("%s of %d", kind, len(locks)) }
+		totals := crowdedSweep(t, locks, "")
+		for _, kind := range SweepKinds() {
+			checkInPrint(t, name("sweep "+kind), drawnKind(t, kind, totals))
+		}
+		var busyRuns, races []Sample
+		for _, lock := range locks {
+			renamed := *race.History
+			renamed.Header.Implementation = lock
+			races = append(races, sampleOf(t, &renamed, checker.Violated))
+			busyRuns = append(busyRuns, sampleOf(t, busy(6, 90, lock), checker.Holds))
+		}
+		for kind, samples := range map[string][]Sample{
+			"wait": busyRuns, "handoff": busyRuns, "fairness": busyRuns, overlapKind: races,
+		} {
+			f, err := DrawPlot(kind, samples...)
+			if err != nil {
+				t.Fatal(err)
+			}
+			checkInPrint(t, name(kind), f)
+		}
+	}
+	for _, m := range crowdedSweep(t, sixLocks[:1], "work=1ms", "work=10ms", "work=100ms").HeatMaps() {
+		checkInPrint(t, m.Name, m.Figure)
+	}
+}
+
+func TestEveryValueOfAnOrdinalAxisHasItsLabel(t *testing.T) {
+	for _, n := range []int{2, 6, 13, 40} {
+		var values []sweepValue
+		for i := range n {
+			values = append(values, sweepValue{text: fmt.Sprint(i*i*i, "ms"), number: int64(i * i * i)})
+		}
+		f := &Figure{x: ordinalAxis("skew", values), y: shareAxis("runs")}
+		checkLayout(t, fmt.Sprint(n, " values"), f.ForPaper(85*vg.Millimeter, ""))
+	}
+}
+
+func TestCrowdedFiguresAreRecognized(t *testing.T) {
+	f := crowdedSweep(t, sixLocks[:1], "work=1ms", "work=9ms").HeatMaps()[2]
+	narrow, wide := f.ForPaper(50*vg.Millimeter, ""), f.ForPaper(180*vg.Millimeter, "")
+	if !narrow.Crowded() || wide.Crowded() {
+		t.Errorf("%s is crowded at 50 mm: %v, and at 180 mm: %v", f.Name, narrow.Crowded(), wide.Crowded())
+	}
+}
+
+func TestHeightAndNotes(t *testing.T) {
+	f := drawnKind(t, throughputKind, totalsOf(mixedSweep(violating(4, "lost-wakeup")))).ForPaper(85*vg.Millimeter, "")
+	bare := f.WithoutNotes()
+	for _, want := range []vg.Length{55 * vg.Millimeter, 200 * vg.Millimeter} {
+		if got := bare.WithHeight(want).Height(); math.Abs(float64(got-want)) > 1e-6 {
+			t.Errorf("the height is %v, want %v", got, want)
+		}
+	}
+	if least := f.WithHeight(1).Height(); least <= bare.WithHeight(1).Height() || least > f.Height() {
+		t.Errorf("the least height with notes is %v, and the usual one %v", least, f.Height())
+	}
+	texts := drawnTexts(bare)
+	labelled := slices.Contains(texts, stuckFlaw.legend) && slices.Contains(texts, "[4], 1 of 4 runs")
+	if len(markedAs(bare, stuckFlaw)) != 1 || !labelled {
+		t.Errorf("without notes, the stuck run is not marked: %q", texts)
+	}
+	if shown := strings.Join(texts, " "); strings.Contains(shown, f.flaws) || !strings.Contains(bare.Notes(), f.flaws) {
+		t.Errorf("the figure has %q, and its notes are %q", shown, bare.Notes())
+	}
+}
+
+func TestSelect(t *testing.T) {
+	var runs []measure.SweepRun
+	for _, lock := range [][2]string{{"a/b", ""}, {"a/bc", "x=1 y=2"}, {"a/bc", "x=11 y=2"}} {
+		runs = append(runs, measure.SweepRun{Implementation: lock[0], Knobs: lock[1]}) // each has failed
+	}
+	for names, want := range map[string][]string{
+		"a/b": {"a/b"}, "a/bc,a/b,a/bc": {"a/bc, x=1 y=2", "a/bc, x=11 y=2", "a/b"}, "a/bc:x=1": {"a/bc, x=1 y=2"},
+		"a/bc:y=2:x=11": {"a/bc, x=11 y=2"}, "a/bc:x=2": nil, "a": nil, "": nil, "a/b,other": nil,
+	} {
+		selected, err := totalsOf(runs).Select(strings.Split(names, ","))
+		if (err != nil) != (want == nil) || err == nil && !slices.Equal(selected.locks(), want) {
+			t.Errorf("%q selects %v (%v), want %q", names, selected, err, want)
+		} else if names == "a/b" && strings.Contains(selected.Incomplete(), "a/bc") {
+			t.Errorf("a lock that was left out is named: %s", selected.Incomplete())
 		}
 	}
 }

@@ -23,8 +23,9 @@ type legendEntry struct {
 	left vg.Length
 }
 
-// legend lays out the named series in aligned columns, with as few rows as fit. In a single column, a name that is too
-// wide continues on rows without a swatch.
+// legend lays out the named series in aligned columns, with as few rows as fit. If a wide entry allows only one column,
+// the entries before it may still have several. A name that is wider than the figure continues on rows without a
+// swatch.
 func (f *Figure) legend() (rows [][]legendEntry) {
 	var all []legendEntry
 	for _, s := range slices.Concat(f.series, f.faultMarks()) {
@@ -33,11 +34,14 @@ func (f *Figure) legend() (rows [][]legendEntry) {
 			all = append(all, legendEntry{series: s})
 		}
 	}
-	for n := 1; n < len(all); n++ {
-		columns := (len(all) + n - 1) / n
-		if columns <= int(f.inner()/swatchWidth) && alignColumns(all, columns) <= f.inner() {
-			return slices.Collect(slices.Chunk(all, columns))
-		}
+	rows = f.inColumns(all)
+	if rows != nil {
+		return rows
+	}
+	wide := slices.IndexFunc(all, func(e legendEntry) bool { return 2*e.legendWidth()+legendGap > f.inner() })
+	rows = f.inColumns(all[:max(wide, 0)])
+	if rows != nil {
+		all = all[wide:]
 	}
 	for _, e := range all {
 		for _, line := range wrapName(e.name, f.inner()-swatchWidth-legendGap) {
@@ -46,6 +50,17 @@ func (f *Figure) legend() (rows [][]legendEntry) {
 		}
 	}
 	return rows
+}
+
+// inColumns returns nil unless at least two columns fit.
+func (f *Figure) inColumns(all []legendEntry) [][]legendEntry {
+	for n := 1; n < len(all); n++ {
+		columns := (len(all) + n - 1) / n
+		if columns <= int(f.inner()/swatchWidth) && alignColumns(all, columns) <= f.inner() {
+			return slices.Collect(slices.Chunk(all, columns))
+		}
+	}
+	return nil
 }
 
 // alignColumns deals entries to columns, row by row, and returns the width of all.

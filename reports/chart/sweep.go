@@ -311,7 +311,11 @@ func (s *sweep) finish(f *Figure, k *sweepKind) {
 	f.heading, f.remarks = strings.Replace(f.title, ": "+s.first.Scenario, "", 1), f.caption
 	f.caption += " " + s.conditions()
 	f.tell(s.tally)
-	f.warning = strings.TrimSpace(s.missingRuns() + " " + s.shortWindows(checkOf(k.name)))
+	unchecked := ""
+	if k.name == violatedKind {
+		unchecked = s.uncheckedFinds()
+	}
+	f.warning = sentences(s.missingRuns(), s.missedFaults(), unchecked, s.shortWindows(checkOf(k.name)))
 	f.flaws = s.flawWarning(k)
 }
 

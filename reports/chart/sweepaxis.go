@@ -3,6 +3,7 @@ package chart
 import (
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -61,13 +62,14 @@ func quantityAxis(label string, values []sweepValue, scale Scale) (x axis, place
 		}
 		return ordinalAxis(label, values), ordinals(len(values))
 	}
-	x.ticks = ticksAt(places, values)
+	x.ticks, x.labelRows = ticksAt(places, values), 2
 	return x, places
 }
 
-// ordinalAxis has the values at 0, 1, 2 and so on.
+// ordinalAxis has the values at 0, 1, 2 and so on. Only its label tells a value, so none is left out.
 func ordinalAxis(label string, values []sweepValue) axis {
-	return axis{label: label, low: -0.5, high: float64(len(values)) - 0.5, ticks: ticksAt(ordinals(len(values)), values)}
+	n := len(values)
+	return axis{label: label, low: -0.5, high: float64(n) - 0.5, ticks: ticksAt(ordinals(n), values), labelRows: n}
 }
 
 func ordinals(n int) (places []float64) {
@@ -103,13 +105,17 @@ func (t *SweepTotals) quantityLabel(quantity string) string {
 	return t.label(quantity, usual)
 }
 
+// firstValue matches the value at the start of a text such as "0.5 leases skew c2=1s".
+var firstValue = regexp.MustCompile(`^[^=]*$|^\S*( (leases?|[mµun]?s|ppm)\b\S*)*`)
+
 // besidesWords names the values of the further quantities in a figure.
 func (t *SweepTotals) besidesWords(besides string) string {
 	var parts []string
 	for rest := besides; rest != ""; {
 		var quantity, value string
 		quantity, rest, _ = strings.Cut(rest, "=")
-		value, rest, _ = strings.Cut(rest, " ")
+		value = firstValue.FindString(rest)
+		rest = strings.TrimPrefix(rest[len(value):], " ")
 		parts = append(parts, t.quantityLabel(quantity)+" = "+valueWords(value))
 	}
 	return strings.Join(parts, ", ")

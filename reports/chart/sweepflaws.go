@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -35,6 +36,13 @@ var (
 	}
 	flaws = []*flaw{unsafeFlaw, stuckFlaw, otherFlaw}
 )
+
+// flawRadius is how far the largest of their marks reaches from its point.
+const flawRadius = 7.15 * vg.Length(1)
+
+func isFlawMark(s series) bool {
+	return slices.ContainsFunc(flaws, func(f *flaw) bool { return s.dot == f.mark })
+}
 
 // flawOfProperty lacks the properties whose violation is an otherFlaw.
 var flawOfProperty = map[checker.Property]*flaw{

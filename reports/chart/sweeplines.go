@@ -64,6 +64,8 @@ type point struct {
 	label string
 	// flaws are marked at the point.
 	flaws []*flaw
+	// runsApart counts the stuck runs that have a point of their own at the same value.
+	runsApart int
 }
 
 // newLines begins a chart with the kind's vertical axis.
@@ -124,6 +126,7 @@ func (l *lines) points(line sweepLine, places []float64, of func(*sweepCell) (es
 			added[0].flaws = l.kind.flawsOf(c, c.stuckGroup)
 		default:
 			added[0].flaws, added[1].flaws = l.kind.flawsOf(c), l.kind.flawsOf(c.stuckGroup)
+			added[0].runsApart = added[1].runs
 		}
 		if !c.Real {
 			l.missing--
@@ -190,12 +193,7 @@ func (l *lines) drawPoints(c *drawnLine) {
 		label := looseLabel{at: at, color: color}
 		for _, f := range p.flaws {
 			c.marks = append(c.marks, series{name: f.legend, dot: f.mark, dots: plotter.XYs{at}})
-			label.clearance = 4
-		}
-		if value != "" {
-			label.text = value
-			l.loose.labels = append(l.loose.labels, label)
-			l.beyond++
+			label.clearance = flawRadius - 3
 		}
 		if p.cell.Real {
 			l.loose.marks = append(l.loose.marks, p.realMark(at, glyph(color, markRadius, hollow)))
@@ -212,10 +210,14 @@ func (l *lines) drawPoints(c *drawnLine) {
 			if p.atLeast {
 				c.bounds.dots = append(c.bounds.dots, at)
 			}
-			if p.runs < l.full {
+			if l.runsLabel(p) != "" && !p.cell.setApart {
 				l.fewer++
 			}
 			label.text, label.rank = l.labelOf(p, endsLine(c.points, i))
+		}
+		if value != "" {
+			label.text, label.rank = strings.TrimSuffix(value+", "+label.text, ", "), requiredLabel
+			l.beyond++
 		}
 		if label.text != "" {
 			l.loose.labels = append(l.loose.labels, label)
@@ -229,9 +231,21 @@ func endsLine(points []point, i int) bool {
 	return i == 0 || !slices.ContainsFunc(points[i+1:], func(p point) bool { return !p.cell.Real && !p.cell.setApart })
 }
 
+// runsLabel says how many runs a point rests on, if some are lacking. Where the stuck runs are drawn apart and
+// account for all of those, only they get a label.
+func (l *lines) runsLabel(p point) string {
+	switch {
+	case p.cell.setApart:
+		return fmt.Sprintf("%d of %d runs", p.runs, l.full)
+	case p.runs+p.runsApart == l.full:
+		return ""
+	}
+	return fewerRuns(p.runs, l.full)
+}
+
 // labelOf words the label of a simulated point.
 func (l *lines) labelOf(p point, endsLine bool) (string, labelRank) {
-	switch fewer, mark := fewerRuns(p.runs, l.full), p.cell.mark(); {
+	switch fewer, mark := l.runsLabel(p), p.cell.mark(); {
 	case fewer != "":
 		return strings.TrimPrefix(p.label+", "+fewer, ", ") + mark, requiredLabel
 	case mark != "":

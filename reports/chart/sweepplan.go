@@ -119,15 +119,52 @@ const (
 )
 
 // Incomplete says which runs of the sweep were not made, failed, have an unknown result or were too short for a
-// measure; "" if there are none.
+// measure, and what they did not test; "" if there is nothing to say.
 func (t *SweepTotals) Incomplete() string {
-	return strings.TrimSpace(t.missingRuns() + " " + cmp.Or(t.whole, t).apart().shortWindows(windowChecks...))
+	t = cmp.Or(t.whole, t)
+	return sentences(t.missingRuns(), t.missedFaults(), t.uncheckedFinds(), t.apart().shortWindows(windowChecks...))
+}
+
+// sentences joins those that are not empty.
+func sentences(all ...string) string {
+	return strings.Join(slices.DeleteFunc(all, func(s string) bool { return s == "" }), " ")
+}
+
+// missedFaults names the points at which no run had the varied fault, and whose values therefore say nothing of it.
+func (t *SweepTotals) missedFaults() string {
+	t = cmp.Or(t.whole, t)
+	missed := t.only(func(c *sweepCell) bool { return c.MissedFault == c.Measured })
+	gaps := missed.gaps(shortfall{runs: func(c *sweepCell) int { return c.Measured }})
+	if len(gaps) == 0 {
+		return ""
+	}
+	return visible.Line("The varied fault was never injected: " + listGaps(gaps, t.placeText) +
+		`. Its trigger must occur before the scenario's "heal".`)
+}
+
+// checks reports whether some run of the cell looked for one of the things that the sweep counts.
+func (c *sweepCell) checks(find string) bool { return c.Unchecked[find] < c.Measured }
+
+// uncheckedFinds names the locks for which a count of 0 would be no pass.
+func (t *SweepTotals) uncheckedFinds() string {
+	measured := t.only(func(c *sweepCell) bool { return !c.Real && c.Measured > 0 })
+	if len(measured.cells) == 0 {
+		return ""
+	}
+	var all []string
+	for _, find := range measured.cells[0].finds() {
+		unchecked := measured.only(func(c *sweepCell) bool { return !c.checks(find) })
+		if locks := unchecked.distinct(func(c *sweepCell) string { return t.label(c.Lock, c.Lock) }); len(locks) > 0 {
+			all = append(all, fmt.Sprintf("The runs of %s were not checked for %s.", quantity.List(locks), findWords(find)))
+		}
+	}
+	return visible.Line(sentences(all...))
 }
 
 func (t *SweepTotals) missingRuns() string {
 	t = cmp.Or(t.whole, t)
 	_, expected := t.Runs()
-	var sentences []string
+	var all []string
 	for _, s := range shortfalls {
 		runs, gaps := 0, t.gaps(s)
 		for _, g := range gaps {
@@ -138,17 +175,17 @@ func (t *SweepTotals) missingRuns() string {
 			verb = s.one
 		}
 		if runs > 0 {
-			sentences = append(sentences, fmt.Sprintf("%d of %s %s (%s).", runs, quantity.Plural(expected, "run"), verb,
+			all = append(all, fmt.Sprintf("%d of %s %s (%s).", runs, quantity.Plural(expected, "run"), verb,
 				listGaps(gaps, t.gapText)))
 		}
 	}
-	if len(sentences) == 0 {
+	if len(all) == 0 {
 		return ""
 	}
 	if made, _ := t.Runs(); made < expected && !t.HasPlan() {
-		sentences = append(sentences, "More may have been planned.")
+		all = append(all, "More may have been planned.")
 	}
-	return visible.Line("Incomplete sweep: " + strings.Join(sentences, " "))
+	return visible.Line("Incomplete sweep: " + sentences(all...))
 }
 
 func listGaps(gaps []gap, text func(gap) string) string {

@@ -203,3 +203,25 @@ func TestSweepWithoutPlan(t *testing.T) {
 		t.Errorf("plan: %v, rows: %q", totals.HasPlan(), f.rows)
 	}
 }
+
+func TestSweepsSayWhatTheyDidNotTest(t *testing.T) {
+	runs := spoiledSweep(func(r *measure.SweepRun) { r.MissedFault, r.Shown = true, []string{"order"} })
+	for i := range runs {
+		if runs[i].Find = "order"; runs[i].Implementation == "sound" {
+			runs[i].Unchecked = []string{"order"}
+		}
+	}
+	totals, err := savedAndRead(t, totalsOf(runs))
+	if err != nil {
+		t.Fatal(err)
+	}
+	f := drawnKind(t, violatedKind, totals)
+	for _, want := range []string{"never injected: spoiled at clients = 8", "runs of sound were not checked"} {
+		if !strings.Contains(f.warning, want) || !strings.Contains(totals.Incomplete(), want) {
+			t.Errorf("%q is not in both %q and %q", want, f.warning, totals.Incomplete())
+		}
+	}
+	if locks := column(f.rows, "implementation"); slices.Contains(locks, "sound") {
+		t.Errorf("a lock that was not checked has a share: %q", f.rows)
+	}
+}

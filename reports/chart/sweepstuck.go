@@ -10,7 +10,7 @@ import (
 // A stuck run has a rate near zero, and a working run has a hundred grants per second, say. Their mean describes
 // neither. So a cell also totals the two groups separately, and figures draw those where a cell has both.
 
-const apartNote = " Stuck runs stand apart from their line, without a bar."
+const apartNote = " If only some runs were stuck, they stand apart and the line joins the others."
 
 // cellGroups divides the measured runs of a cell.
 type cellGroups struct {

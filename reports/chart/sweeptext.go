@@ -37,7 +37,7 @@ func (t *SweepTotals) textColumns() []textColumn {
 	if finds := first.finds(); len(finds) > 1 {
 		for _, find := range finds {
 			columns = append(columns, textColumn{strings.ToUpper(find), "runs " + countedRuns(find), func(c *sweepCell) string {
-				return c.foundText(c.FoundBy[find])
+				return c.foundText(find, c.FoundBy[find])
 			}})
 		}
 		return append(columns, textColumn{"UNDECIDED", "", (*sweepCell).undecided})
@@ -52,13 +52,13 @@ func (t *SweepTotals) textColumns() []textColumn {
 		{"REQUESTS", "server requests per grant", meanText(requestsKind, twoDecimals)},
 		{"BUSY", "server utilization", meanText(utilizationKind, func(v float64) string { return percent(v, 1) })},
 		{"JAIN", "Jain's fairness index of grants per client; 1 means equal shares", meanText(jainKind, twoDecimals)},
-		{"FOUND", t.foundKey(), func(c *sweepCell) string { return c.foundText(c.Found) }},
+		{"FOUND", t.foundKey(), func(c *sweepCell) string { return c.foundText(c.Find, c.Found) }},
 		{"UNDECIDED", "", (*sweepCell).undecided},
 	}...)
 }
 
 func (c *sweepCell) valueText() string {
-	if c.setApart {
+	if c.StuckRuns > 0 && c.StuckRuns == c.Measured {
 		return "  " + c.Value + " stuck"
 	}
 	return "  " + c.Value
@@ -72,8 +72,8 @@ func (c *sweepCell) runsText() string {
 }
 
 // foundText is empty where no run was checked, since 0 would read as a pass.
-func (c *sweepCell) foundText(runs int) string {
-	if c.Real || c.Measured == 0 {
+func (c *sweepCell) foundText(find string, runs int) string {
+	if c.Real || !c.checks(find) {
 		return ""
 	}
 	return strconv.Itoa(runs)

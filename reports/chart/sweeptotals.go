@@ -89,6 +89,11 @@ type sweepCell struct {
 
 	waitBatches, handoffBatches batches
 
+	// MissedFault counts the runs in which a varied fault was not injected.
+	MissedFault int `json:"missed_fault,omitzero"`
+	// Unchecked counts, by the words of Find, the runs that did not look for it.
+	Unchecked map[string]int `json:"unchecked,omitempty"`
+
 	// StuckRuns counts the runs in which the lock was stuck; see stuckCount.
 	StuckRuns int `json:"stuck_runs,omitzero"`
 	// Mixed is set if some runs were stuck and others were not.
@@ -147,7 +152,7 @@ func newCell(r *measure.SweepRun) *sweepCell {
 		Scenario: r.Scenario, Lock: r.Name(), Quantity: r.Quantity, Value: r.Value, Number: r.Number, Besides: r.Besides,
 		Find: r.Find, Profile: r.Profile, Timing: fmt.Sprint(r.Lease, r.LatencyLow, r.LatencyHigh), Clients: r.Clients,
 		Real: r.Real, Results: map[checker.Result]int{}, Shown: map[string]int{}, FoundBy: map[string]int{},
-		Seeds: seedSet{}, Figures: map[string]spread{},
+		Seeds: seedSet{}, Figures: map[string]spread{}, Unchecked: map[string]int{},
 		BusyProfile: r.BusyProfile, RoundTrip: r.RoundTrip, Workload: r.Workload, SpansWaits: true,
 	}
 }
@@ -172,6 +177,12 @@ func (c *sweepCell) add(r *measure.SweepRun) {
 	c.Measured++
 	if wasStuck(r) {
 		c.StuckRuns++
+	}
+	if r.MissedFault {
+		c.MissedFault++
+	}
+	for _, find := range r.Unchecked {
+		c.Unchecked[find]++
 	}
 	c.Results[r.Result]++
 	if r.Found() {

@@ -11,7 +11,7 @@ import (
 // shareShowing estimates the share of a cell's decided runs that show something.
 func shareShowing(find string) func(*sweepCell) (estimate, bool) {
 	return func(c *sweepCell) (estimate, bool) {
-		if c.decided() == 0 {
+		if c.decided() == 0 || !c.checks(find) {
 			return estimate{}, false
 		}
 		e := exactly(float64(c.FoundBy[find])/float64(c.decided()), c.decided())

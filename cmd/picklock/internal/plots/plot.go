@@ -3,7 +3,6 @@ package plots
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -11,13 +10,12 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"gonum.org/v1/plot/vg"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/base/near"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/reports/page"
@@ -26,34 +24,9 @@ import (
 // plotCommand is "plot" with its flags.
 type plotCommand struct {
 	kinds   []string
+	locks   []string
 	labels  []string
 	figures figureFlags
-}
-
-// figureFlags say where the figures of a command are to stand.
-type figureFlags struct {
-	width vg.Length
-	title string
-	// xScale and yScale are for the figures of a sweep.
-	xScale, yScale chart.Scale
-
-	cmd   *cobra.Command // whose standard error gets notes
-	noted []string
-}
-
-func (f *figureFlags) register(cmd *cobra.Command) {
-	f.cmd = cmd
-	cli.Parse(cmd, &f.width, "width", "`width` on paper, such as 85mm, with 7 pt text; captions.txt has the captions",
-		readWidth)
-	cmd.Flags().StringVar(&f.title, "title", "", "with --width, the `title` of the figures (default none)")
-}
-
-func readWidth(text string) (vg.Length, error) {
-	width, err := vg.ParseLength(text)
-	if err != nil || width < 50*vg.Millimeter || width > vg.Length(500)*vg.Millimeter {
-		return 0, fmt.Errorf("%q: want a width from 50mm to 500mm", text)
-	}
-	return width, nil
 }
 
 // NewPlot makes the command plot.
@@ -67,17 +40,19 @@ come from another tool. It writes each plot as SVG, PNG, PDF and CSV. Plots that
 compare locks combine all runs of each lock; plots over time need a single run.
 
 Given the directory of a sweep, it draws that sweep's figures again, for example
-with --label and --width.
+with --impl, --label and --width.
 
 It exits 0 if it drew something, and 2 if not.`,
 		Example: `  picklock plot picklock-out/latest
   picklock plot picklock-out --kind wait,fairness --out compared
-  picklock plot picklock-out/sweep/contention/clients --label zk/herd=Herd`,
+  picklock plot picklock-out/sweep/contention/clients --label zk/herd=Herd
+  picklock plot my-sweep --impl zk/herd --width 85mm --height 55mm --no-notes`,
 		RunE: p.run,
 	}
 	flags := cmd.Flags()
 	flags.StringSliceVar(&p.kinds, "kind", nil, "`kinds` of plots: "+strings.Join(chart.PlotKinds(), ", ")+
 		", or those of a sweep (default all)")
+	flags.StringSliceVar(&p.locks, "impl", nil, "`locks` to draw, with commas (default all)")
 	registerLabels(cmd, &p.labels)
 	flags.String("out", "", "output `directory` (default "+filepath.ToSlash(plotFolder())+")")
 	p.figures.register(cmd)
@@ -91,6 +66,9 @@ func plotFolder() string { return filepath.Join(cli.OutputFolder, "plots") }
 func (p *plotCommand) run(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return cli.Usage("want the directory of a run, or a history file")
+	}
+	if cmd.Flags().Changed("impl") && len(p.locks) == 0 {
+		return cli.Usage("--impl: want the locks to draw, with commas")
 	}
 	folder, err := cli.OutFolder(cmd, plotFolder())
 	if err != nil {
@@ -111,15 +89,9 @@ func (p *plotCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	var samples []chart.Sample
-	for _, file := range files {
-		sample, err := cli.UntilInterrupted(cmd.Context(), func() (chart.Sample, error) { return readSample(cmd, file) })
-		if cmd.Context().Err() != nil {
-			return cli.Fail(cli.ExitUnknown, "interrupted")
-		} else if err != nil {
-			return err
-		}
-		samples = append(samples, sample)
+	samples, files, err := p.readSamples(cmd, files)
+	if err != nil {
+		return err
 	}
 	if len(samples) == 1 && slices.Contains(p.kinds, "clock") {
 		trace, err := cli.ReadTrace(cmd, files[0], "")
@@ -143,45 +115,31 @@ func (p *plotCommand) run(cmd *cobra.Command, args []string) error {
 	return nil
 }
 
-// CaptionsFile has what figures for paper do not say by themselves.
-const CaptionsFile = "captions.txt"
-
-// draw writes a figure of each kind, prints where it is or why there is none, and counts them.
-func (f *figureFlags) draw(
-	out io.Writer, folder string, kinds []string, draw func(kind string) (*chart.Figure, error),
-) (drawn int, err error) {
-	var captions strings.Builder
-	for _, kind := range kinds {
-		figure, err := draw(kind)
-		if err != nil {
-			fmt.Fprintf(out, "%s: not drawn: %s\n", kind, cli.OneLine(err.Error()))
-			continue
+// readSamples reads the runs of the locks that are to be drawn, and returns them with their files.
+func (p *plotCommand) readSamples(cmd *cobra.Command, all []string) (samples []chart.Sample, files []string, _ error) {
+	var locks []string
+	for _, file := range all {
+		sample, err := cli.UntilInterrupted(cmd.Context(), func() (chart.Sample, error) { return readSample(cmd, file) })
+		if cmd.Context().Err() != nil {
+			return nil, nil, cli.Fail(cli.ExitUnknown, "interrupted")
+		} else if err != nil {
+			return nil, nil, err
 		}
-		if f.width > 0 {
-			fmt.Fprintf(&captions, "%s: %s\n\n", kind, figure.Caption())
-			figure = figure.ForPaper(f.width, f.title)
+		lock := cmp.Or(sample.Header.Implementation, "unnamed")
+		if !slices.Contains(locks, lock) {
+			locks = append(locks, lock)
 		}
-		if err := chart.WriteFigure(folder, kind, figure); err != nil {
-			return drawn, cli.Internal(err)
-		}
-		fmt.Fprintf(out, "%s: %s\n", kind, filepath.Join(folder, kind+".svg"))
-		f.noteGlyphs(figure)
-		drawn++
-	}
-	if captions.Len() > 0 {
-		if err := disk.ReplaceText(filepath.Join(folder, CaptionsFile), captions.String()); err != nil {
-			return drawn, cli.Internal(err)
+		if len(p.locks) == 0 || slices.ContainsFunc(p.locks, func(l string) bool { return strings.TrimSpace(l) == lock }) {
+			samples, files = append(samples, sample), append(files, file)
 		}
 	}
-	return drawn, save.PublishFigures(folder)
-}
-
-// noteGlyphs warns of characters that a figure's files lack, once for the same ones.
-func (f *figureFlags) noteGlyphs(figure *chart.Figure) {
-	if missing := figure.MissingGlyphs(); missing != "" && !slices.Contains(f.noted, missing) {
-		f.noted = append(f.noted, missing)
-		cli.WriteLine(f.cmd.ErrOrStderr(), "note: ", missing+"; use the SVG, or other characters")
+	for _, name := range p.locks {
+		if name = strings.TrimSpace(name); !slices.Contains(locks, name) {
+			return nil, nil, cli.Usage("--impl: no run is of %q; %s", name,
+				cmp.Or(near.Meant(name, locks), "there are runs of "+quantity.List(locks)))
+		}
 	}
+	return samples, files, nil
 }
 
 // kindsAmong checks the kinds of plots that were asked for; without the flag they are all.

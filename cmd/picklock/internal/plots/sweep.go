@@ -1,6 +1,7 @@
 package plots
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -16,6 +17,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/base/near"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/reports/index"
@@ -54,8 +56,9 @@ plots, and in one HTML page. Without a SCENARIO, 2 to 32 clients share one lock.
 
 Quantities are clients=2,4,8 (further clients do what the last one does),
 lease=1s,10s, latency=1ms,2ms..5ms (one-way), work=0s,10ms, think=1ms,1s, a
-lock's option such as retry=1ms,10ms, "skew c2", and a fault with ? for its
-number. It replaces the same fault of the scenario, or is added; 0s is none.
+lock's option such as retry=1ms,10ms, "skew c2=-1s,1s", and a fault with ? for
+its number. It replaces the same fault of the scenario, or is added; 0s is none.
+Times can also be in leases, as in "work=0.5 leases,2 leases".
 A semaphore also has permits=1,2,4, a read-write lock readers=0%,50%,100%, and
 a lock on several Redis servers has servers=3,5,7.
 With --in, an option is what the constructor reads as a parameter.
@@ -106,10 +109,26 @@ func NewSweep(in *source.LockSource) *cobra.Command {
 
 // knownFinding checks what a mechanism or a property is called.
 func knownFinding(name string) (string, error) {
-	if !mechanism.Known(name) && !checker.Property(name).Known() {
-		return "", fmt.Errorf("want a property, or a bug such as R1; docs/reference/verdicts.md and FAULTS.md have them")
+	if mechanism.Known(name) || checker.Property(name).Known() {
+		return name, nil
 	}
-	return name, nil
+	known := []string{string(checker.Liveness)}
+	for _, p := range checker.Properties() {
+		known = append(known, string(p))
+	}
+	for _, m := range mechanism.All() {
+		known = append(known, m.Name)
+	}
+	word := strings.ToLower(name)
+	meant := near.Meant(cmp.Or(string(propertiesByResult[strings.TrimSuffix(word, "s")]), word), known)
+	return "", fmt.Errorf("%q: want a property, or a bug such as R1; %s", name,
+		cmp.Or(meant, "docs/reference/verdicts.md and FAULTS.md have them"))
+}
+
+// propertiesByResult has the words that figures and tables use for the violations of some properties.
+var propertiesByResult = map[string]checker.Property{
+	"overlap": checker.MutualExclusion, "unsafe": checker.MutualExclusion, "overwrite": checker.Clobber,
+	"stuck": checker.Liveness, "stale": checker.Resource,
 }
 
 func knownFindings(text string) (string, error) {
@@ -158,6 +177,9 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 	if totals.Labels, err = chart.ParseLabels(s.labels, names); err != nil {
 		return cli.Usage("--label %w", err)
 	}
+	if err := s.check(cmd, sweep); err != nil {
+		return err
+	}
 	if err := s.real.prepare(cmd, sweep); err != nil {
 		return err
 	}
@@ -185,6 +207,15 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 		return cli.Fail(cli.ExitUnknown, "interrupted "+progress+", which were written")
 	case err == nil && ran < all && !cmd.Flags().Changed("seeds"):
 		return cli.Fail(cli.ExitUnknown, "the budget ended "+progress+"; raise --budget, or vary fewer values")
+	}
+	return err
+}
+
+// check refuses what cannot be measured, before the first run.
+func (s *sweepCommand) check(cmd *cobra.Command, sweep *campaign.Sweep) error {
+	notes, err := sweep.Check()
+	for _, note := range notes {
+		cli.WriteLine(cmd.ErrOrStderr(), "note: ", note)
 	}
 	return err
 }

@@ -120,6 +120,11 @@ func (p *plotCommand) redraw(cmd *cobra.Command, file, folder string) error {
 	if totals.Labels, err = chart.ParseLabels(p.labels, totals.Names()); err != nil {
 		return cli.Usage("--label %w", err)
 	}
+	if len(p.locks) > 0 {
+		if totals, err = totals.Select(p.locks); err != nil {
+			return cli.Usage("--impl: %w", err)
+		}
+	}
 	kinds, err := p.kindsAmong(cmd, chart.SweepKinds())
 	if err != nil {
 		return err
