@@ -52,7 +52,7 @@ func (t *SweepTotals) WritePage(w io.Writer, figures []NamedFigure) error {
 	if len(t.cells) == 0 {
 		return errors.New("the sweep has no runs")
 	}
-	first := t.cells[0]
+	first, printed := t.cells[0], t.printed()
 	page := struct {
 		Title, About string
 		Warning      string
@@ -62,8 +62,8 @@ func (t *SweepTotals) WritePage(w io.Writer, figures []NamedFigure) error {
 		Figures      []pageFigure
 	}{
 		Title: fmt.Sprintf("Sweep of %s over %s", first.Scenario, t.quantityLabel(first.Quantity)),
-		About: t.conditions() + " " + t.tally().String(), Theme: template.CSS(theme.CSS), Key: t.printed().key(t.printed().shownColumns()),
-		Warning: t.Incomplete(),
+		About: t.conditions() + " " + t.tally().String(), Theme: template.CSS(theme.CSS),
+		Key: printed.key(printed.shownColumns()), Warning: t.Incomplete(),
 	}
 	var err error
 	if page.Summary, err = t.comparison(); err != nil {

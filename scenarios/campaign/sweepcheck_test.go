@@ -79,7 +79,8 @@ func TestSweepRunsSayWhatTheyDidNotTest(t *testing.T) {
 	for vary, want := range map[string][]bool{
 		"pause c3 for ? on c3 before GETSET=0s,1ms": {false, true}, // the race comes after the heal
 		"pause c1 for ? on c1 before SETNX=0s,1ms":  {false, false},
-		"skew c2=-1ms,0s":                           {false, false},
+
+		"skew c2=-1ms,0s": {false, false},
 	} {
 		runs, err := sweepIn(t, "dead-record", vary, "R1,order,clobber,liveness,lock-code", "redis/getset").Run(t.Context())
 		if err != nil || len(runs) != len(want) {
