@@ -21,6 +21,6 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version: "1.26"
-      - run: go run ./cmd/picklock compare
+      - run: go run ./cmd/picklock compare --impl published
       # With CI=true, a test fails instead of skipping if an optional program is missing.
       - run: env -u CI go test ./...

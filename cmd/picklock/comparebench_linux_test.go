@@ -6,36 +6,49 @@ import (
 	"testing"
 )
 
-// BenchmarkCompare measures the README's main command, and the row of one Python lock.
+// BenchmarkCompare measures the README's main command, the whole table, and the row of one Python lock.
 func BenchmarkCompare(b *testing.B) {
 	if testing.Short() {
 		b.Skip("it takes minutes")
 	}
-	b.Run("default", func(b *testing.B) { measureCompare(b) })
+	b.Run("built-in", func(b *testing.B) {
+		for b.Loop() {
+			published, _ := costOfCompare(b, "../..", "--impl", "published")
+			b.ReportMetric(published, "published-CPU-s")
+			if other := measureCompare(b); other > 0 { // an earlier release has only the whole table
+				b.ReportMetric(published/other, "published-ratio")
+			}
+		}
+	})
 	b.Run("redis-py", func(b *testing.B) {
-		measureCompare(b, "--in", "../../examples/guests/python/redis_py.py", "--runtime", "/usr/bin/python3",
-			"--impl", "python/Lock", "--plots=false")
+		for b.Loop() {
+			measureCompare(b, "--in", "../../examples/guests/python/redis_py.py", "--runtime", "/usr/bin/python3",
+				"--impl", "python/Lock", "--plots=false")
+		}
 	})
 }
 
-func measureCompare(b *testing.B, args ...string) {
+// measureCompare reports the cost of a table. It returns the CPU seconds of the checkout beside this one, or 0.
+func measureCompare(b *testing.B, args ...string) float64 {
 	b.Helper()
-	cost := func(checkout string) (seconds, megabytes float64) {
-		program := filepath.Join(b.TempDir(), "picklock")
-		out, err := exec.Command("go", "-C", checkout, "build", "-o", program, "./cmd/picklock").CombinedOutput()
-		if err != nil {
-			b.Fatalf("%v\n%s", err, out)
-		}
-		return costOf(b, exec.Command(program, append([]string{"compare", "--out", b.TempDir()}, args...)...))
+	seconds, megabytes := costOfCompare(b, "../..", args...)
+	b.ReportMetric(seconds, "CPU-s")
+	b.ReportMetric(megabytes, "MB")
+	if *beside == "" {
+		return 0
 	}
-	for b.Loop() {
-		seconds, megabytes := cost("../..")
-		b.ReportMetric(seconds, "CPU-s")
-		b.ReportMetric(megabytes, "MB")
-		if *beside != "" {
-			otherSeconds, otherMegabytes := cost(*beside)
-			b.ReportMetric(seconds/otherSeconds, "ratio")
-			b.ReportMetric(otherMegabytes, "MB-beside")
-		}
+	otherSeconds, otherMegabytes := costOfCompare(b, *beside, args...)
+	b.ReportMetric(seconds/otherSeconds, "ratio")
+	b.ReportMetric(otherMegabytes, "MB-beside")
+	return otherSeconds
+}
+
+func costOfCompare(b *testing.B, checkout string, args ...string) (seconds, megabytes float64) {
+	b.Helper()
+	program := filepath.Join(b.TempDir(), "picklock")
+	out, err := exec.Command("go", "-C", checkout, "build", "-o", program, "./cmd/picklock").CombinedOutput()
+	if err != nil {
+		b.Fatalf("%v\n%s", err, out)
 	}
+	return costOf(b, exec.Command(program, append([]string{"compare", "--out", b.TempDir()}, args...)...))
 }
