@@ -37,7 +37,7 @@ type Scenario struct {
 	StaggerFailures bool
 	// RealTiming has TCP back off after a silent cut, and the threads of a frozen ZooKeeper race when it resumes.
 	RealTiming bool
-	// IdleConnections is how many each go-redis client that picklock makes has in its pool from the start.
+	// IdleConnections is how many each go-redis client that picklock makes opens before its first command.
 	IdleConnections int
 
 	// Cases, unless it is empty, has each seed draw the workload, the faults and the settings.

@@ -213,12 +213,9 @@ func (c *client) redis(machine string, dial dialFunc) (server impl.Redis, open f
 		return directRedis{direct, retries}, func(ctx context.Context) { _ = direct.Connect(ctx) }
 	}
 	options := RedisOptions(c.machineContext(), dial, machine+redisPort)
-	wire := goredis.NewClient(options)
+	wire := NewRedisClient(c.machineContext(), options)
 	context.AfterFunc(c.process.Context(), func() { _ = wire.Close() }) // or it goes on dialing a server that is gone
-	return redislock.FromGoRedis(wire), func(ctx context.Context) {
-		_ = wire.Ping(ctx).Err()
-		fillPool(c.machineContext(), wire)
-	}
+	return redislock.FromGoRedis(wire), func(ctx context.Context) { _ = wire.Ping(ctx).Err() }
 }
 
 // directRedis makes the direct transport an impl.RedisSubscriber.
