@@ -33,8 +33,8 @@ func TestEachFaultDoesHarm(t *testing.T) {
 		"expiry-race":   {"redis/getset", resultOverlap, "redis/getset-repaired"},
 		"server-outage": {"redis/locker:replicas=2", resultStuck, "redis/locker:replicas=1"},
 		"failover":      {"redis/locker:replicas=1", resultOverlap, "zk/locker"},
-		// Only a lock that waits a lease before it enters survives these two, and no built-in one does.
-		"data-loss":       {"redis/locker:replicas=1", resultOverlap, ""},
+		"data-loss":     {"redis/locker:replicas=1", resultOverlap, "redis/locker:grace=on:replicas=1"},
+		// Only a lock that waits a lease before it enters survives this, and no built-in one on ZooKeeper does.
 		"session-expiry":  {"zk/fair-repaired", resultOverlap, ""},
 		"isolated-server": {"zk/locker!read-proof", resultOverlap, "zk/locker"},
 	}

@@ -48,6 +48,7 @@ var builtInRows = []builtInRow{
 	{"redis/locker", nil, lockers, "redislock.Locker"},
 	{"redis/locker", map[string]string{"replicas": "1"}, lockers, "waits for one replica"},
 	{"redis/locker", map[string]string{"replicas": "2"}, lockers, "waits for all replicas"},
+	{"redis/locker", map[string]string{"grace": "on", "replicas": "1"}, lockers, "waits out a grace period"},
 	{"zk/locker", nil, lockers, "zklock.Connect"},
 	{"redis/setnx-px", nil, soundDesigns, "SET NX PX with tokens"},
 	{"redis/pubsub", nil, soundDesigns, "SET NX PX with pub/sub"},

@@ -17,6 +17,8 @@ type past struct {
 	idleConnections int
 	// lateStart says that the process of c3 starts only after the fault.
 	lateStart bool
+	// arrivalPercent is when that process first asks for the lock, measured in the length of the fault.
+	arrivalPercent span
 }
 
 const pastSuffix = "-past"
@@ -30,7 +32,7 @@ func drawPast(number uint64) (p past) {
 	if g.Chance(2, 3) {
 		p.idleConnections = int(g.Between(2, 4))
 	}
-	p.lateStart = g.Chance(1, 2)
+	p.lateStart, p.arrivalPercent = g.Chance(2, 3), g.uniform(0, 200)
 	return p
 }
 

@@ -116,8 +116,8 @@ func drawWorkload(kind workloadKind, number uint64, before past) *workload {
 		work[worker] = g.uniform(oneLease, longestWork)
 	}
 	var programs [3]program
-	if before.lateStart { // its program begins with the fault
-		arrivals[2] = (arrivals[2] - arrivals[0] + roundTrip) / 2
+	if before.lateStart { // its program begins with the fault, and it asks as often after its end as before
+		arrivals[2] = w.length * before.arrivalPercent / 100
 	}
 	if before.age > 0 {
 		w.earlierTurns = max(w.earlierTurns, 1)
