@@ -131,6 +131,20 @@ func TestReleaseOfALostKeyEndsTheGracePeriod(t *testing.T) {
 	})
 }
 
+func TestRefusedCallLeavesTheFormerHoldersEntry(t *testing.T) {
+	withGraceLink(t, func(t *testing.T, g *graceLink) {
+		g.cutOffHolder("job")
+		g.Del("picklock:{job}")
+		refused, _ := g.process()
+		if _, err := refused.TryAcquire(t.Context(), "job"); !errors.Is(err, ErrTaken) {
+			t.Errorf("got %v", err)
+		}
+		succeed(t, refused.Close()) // waits for the cleanup
+		rival, _ := g.process()
+		wantWait(t, rival, "job", testGrace)
+	})
+}
+
 // The grace period of another name settles the tick in which the hold began. Only a renewal keeps its entry.
 func TestRenewalKeepsTheEntry(t *testing.T) {
 	for _, lostLedger := range []bool{false, true} {
