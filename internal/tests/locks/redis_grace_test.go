@@ -56,12 +56,15 @@ func TestRedisLockerGraceSentinel(t *testing.T) {
 	testRedisLocker(t, l, afterFirstGracePeriod(sentinel), throughAcquire, withGrace)
 }
 
-// graceKillers names a file in testdata for each mutant of the grace period. The suite would excuse their overlaps.
+// graceKillers names a file in testdata for each safeguard that the grace period needs.
+// The suite would excuse their overlaps.
 var graceKillers = map[string]string{
 	"lost-ledger-trusted":     "redis-grace-lost-data.yaml",
 	"foreign-ledger-trusted":  "redis-grace-lagging-replica.yaml",
 	"unreleased-hold-ignored": "redis-grace-clock-step.yaml",
 	"grace-halved":            "redis-grace-lost-data.yaml",
+	"grant-not-replicated":    "redis-grace-split.yaml",
+	"renewal-not-replicated":  "redis-grace-split.yaml",
 }
 
 func TestRedisGraceMutants(t *testing.T) {

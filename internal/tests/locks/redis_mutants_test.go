@@ -90,7 +90,8 @@ func TestRedisMutants(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, ablation := range locker.Ablations {
-		if slices.Contains(redisMeasured, ablation.Name) || graceKillers[ablation.Name] != "" {
+		onlyWithGrace := graceKillers[ablation.Name] != "" && redisKillers[ablation.Name] == ""
+		if slices.Contains(redisMeasured, ablation.Name) || onlyWithGrace {
 			continue
 		}
 		t.Run(ablation.Name, func(t *testing.T) {
