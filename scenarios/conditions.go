@@ -52,6 +52,9 @@ const (
 	// UnknownLockKeys says that those of a job or a loop were neither declared nor proved. It is newer than "all".
 	UnknownLockKeys Warning = "unknown-lock-keys"
 
+	// BlockedEventLoop says that a coroutine in Python has made a blocking call. It is newer than "all".
+	BlockedEventLoop Warning = "blocked-event-loop"
+
 	// Excused overlaps that a better lock avoids, as is EmptyRestart. They are newer than "all".
 	StaleSession     Warning = "stale-session"     // a holder trusts a ZooKeeper server that has lost its leader
 	UnsignalledLoss  Warning = "unsignalled-loss"  // a holder goes on after its renewals have failed
@@ -98,7 +101,7 @@ func Warnings() []Warning {
 		LeakedKeys, LeakedSubscriptions, LeakedSessions, LeakedNodes, LeakedWatches, LeakedConnections, LeakedGoroutines,
 		StaleSession, UnsignalledLoss, UnreplicatedHold, NoLockDelay,
 		Leftover, EndlessRenewal, SkippedRelease, CancelledUnlock, MissedTimeout, ExpiredGrant, NeedlessRefusal,
-		SequenceOverflow, RemovedNode, UndeclaredError, LeakedThreads, LeakedTasks, LeakedTimers,
+		SequenceOverflow, RemovedNode, UndeclaredError, LeakedThreads, LeakedTasks, LeakedTimers, BlockedEventLoop,
 	}
 }
 
@@ -107,7 +110,7 @@ var onlyByName = []Warning{
 	AssumedDeadline, LateLossSignal, IgnoredLoss, InterleavingError, ErrorAfterWork, UnknownLockKeys,
 	StaleSession, UnsignalledLoss, UnreplicatedHold, NoLockDelay,
 	Leftover, EndlessRenewal, SkippedRelease, CancelledUnlock, MissedTimeout, ExpiredGrant, NeedlessRefusal,
-	SequenceOverflow, RemovedNode, UndeclaredError, LeakedThreads, LeakedTasks, LeakedTimers,
+	SequenceOverflow, RemovedNode, UndeclaredError, LeakedThreads, LeakedTasks, LeakedTimers, BlockedEventLoop,
 }
 
 // ParseWarnings reads names of warnings with commas between them, or "all". That leaves out the warnings that many

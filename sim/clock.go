@@ -157,6 +157,7 @@ func (n *Node) SetClockUnit(unit time.Duration) {
 
 func (n *Node) bendClock(what string, bend func(*bentClock)) {
 	w := n.world
+	w.wakeRoutines()
 	w.mutex.Lock()
 	n.clock.settle(w.now.Load())
 	bend(&n.clock)
@@ -226,6 +227,12 @@ func (c *Clock) Now() time.Time {
 	w := c.process.node.world
 	now := w.sinceStart()
 	w.mutex.Lock()
+	if polls := c.library && c.process.countReadingLocked(now); polls {
+		w.mutex.Unlock()
+		c.process.sleepInPoll()
+		now = w.sinceStart()
+		w.mutex.Lock()
+	}
 	defer w.mutex.Unlock()
 	return c.process.readLocked(now)
 }

@@ -193,12 +193,19 @@ func (w *World) step() {
 		return
 	}
 	w.trace.current = 0
+	waits := e.message != nil && w.waits(&e)
+	if waits || e.isOfServers() {
+		w.ownEvents++
+	}
 	switch {
+	case waits:
 	case e.message != nil:
-		if !w.waits(&e) && !w.holdsBack(e) {
+		w.orderBefore(e.message.To())
+		if !w.holdsBack(e) {
 			w.arrive(e)
 		}
 	case e.timer != nil:
+		w.orderBefore(e.timer.process.node)
 		w.fireTimer(e)
 	case e.deadline != nil:
 		e.deadline.expire(e)
@@ -233,7 +240,11 @@ func (w *World) take(it *item) {
 	if it.process.dead.Load() && it.class != itemDial {
 		return
 	}
+	w.orderBefore(it.process.node)
 	if it.class == itemDial {
+		if w.config.OnDial != nil {
+			w.config.OnDial(it.process.node)
+		}
 		it.process.node.Attempted()
 	}
 	switch {

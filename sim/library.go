@@ -73,6 +73,7 @@ func machineNow() (now time.Time, ok bool) {
 	if p := caller(); p != nil {
 		return p.library.Now(), true
 	}
+	endIfPolling()
 	return now, false
 }
 

@@ -283,8 +283,11 @@ type Process struct {
 	said        Output       // its latest; guarded by World.mutex
 	locals      sync.Map     // see local
 	spin        spin
+	polling     pollCount
 	lateTimers  atomic.Int64 // started after its crash
 	numbered    atomic.Int64 // goroutines that have asked for their number
+
+	lateReadings atomic.Int64 // of the clock, after its crash
 
 	nextTimer   func(after, before time.Duration) time.Duration // see Proxy.SetNextTimer
 	timersFirst bool                                            // see Proxy.SetTimersFirst

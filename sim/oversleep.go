@@ -112,6 +112,7 @@ func (w *World) changed(at int64) {
 		n.rouse()
 	}
 	o.sleepers = o.sleepers[:0]
+	w.wakeRoutines()
 }
 
 // Observe is At for a function that changes nothing in the world.
@@ -128,6 +129,9 @@ func (n *Node) SetWaiting(threads int) {
 		s.wokeAt, s.slept = n.world.now.Load(), s.usual // its sleep is known, so its first request counts as an attempt
 	}
 }
+
+// IsWaiting reports whether SetWaiting has last named a thread.
+func (n *Node) IsWaiting() bool { return n.waiter.threads > 0 }
 
 // WaiveAttempts exempts the present wait from Oversleep.After, since nobody expects its result. It oversleeps by at
 // least step, until something has changed.

@@ -40,6 +40,18 @@ func (p Proxy) Print(text string) {
 	machineOutput(text)
 }
 
+// BlockedLoop is a call that kept a program's event loop from running while simulated time passed.
+type BlockedLoop struct {
+	Machine string
+	Site    string // such as "lock.py:45"
+	For     time.Duration
+}
+
+// BlockedLoop records such a call. That does not change the run.
+func (p Proxy) BlockedLoop(site string, span time.Duration) {
+	p.node.world.blockedLoop.CompareAndSwap(nil, &BlockedLoop{p.node.name, site, span})
+}
+
 // Busy tells the watchdog that the program is still computing. It may be called from outside the world.
 func (p Proxy) Busy() { p.node.world.progress.Add(1) }
 

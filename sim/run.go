@@ -36,6 +36,10 @@ type Result struct {
 	Blocked []lockcode.Blocked
 	// Unreachable are the first few addresses that were dialed and lead to no machine, sorted.
 	Unreachable []string
+	// SkippedRounds says that the run depends on Config.SkipIdleRounds.
+	SkippedRounds bool
+	// BlockedLoop is the first that a Proxy has reported; nil if none has.
+	BlockedLoop *BlockedLoop
 }
 
 // errTooManyEvents ends a run that exceeds Config.MaxEvents.
@@ -136,7 +140,9 @@ func (r *run) play() {
 	w := newWorld(r.config, &r.progress)
 	r.world.Store(w)
 	defer func() {
+		skipped, blocked := w.skippedRounds, w.blockedLoop.Load()
 		r.result = w.finish()
+		r.result.SkippedRounds, r.result.BlockedLoop = skipped, blocked
 		r.finished = true
 	}()
 	defer func() {

@@ -83,8 +83,29 @@ func (w *World) FailedWrite(conn uint64) (time.Duration, bool) {
 
 func (e *end) noteFailedWrite() {
 	if w := e.node.world; w.config.Trace == Full && e == &e.conn.client {
-		w.failedWrites.LoadOrStore(e.conn.id, w.Now())
+		first, _ := w.failedWrites.LoadOrStore(e.conn.id, w.Now())
+		if first != w.Now() {
+			Proxy{e.process}.NoteDeadWrite()
+		}
 	}
+}
+
+// NoteDeadWrite records that the program writes to a broken connection on which an earlier write has failed.
+func (p Proxy) NoteDeadWrite() {
+	if w := p.node.world; !p.dead.Load() {
+		w.deadWrites.Store(p.node.name, w.Now())
+	}
+}
+
+// DeadWrites has the latest such write of each machine. Only a run with a full trace records them.
+func (w *World) DeadWrites() (latest map[string]time.Duration) {
+	for machine, at := range w.deadWrites.Range { // order-free: it fills a map
+		if latest == nil {
+			latest = map[string]time.Duration{}
+		}
+		latest[machine.(string)] = at.(time.Duration)
+	}
+	return latest
 }
 
 // EarlyTimeout tells when a request on a connection last timed out before it had left its client, as after a clock

@@ -29,6 +29,8 @@ type Config struct {
 	MaxEvents uint64
 	// Taps see every request and reply; see Tap.
 	Taps []Tap
+	// OnDial, if set, is told of each attempt of a client to connect. A Tap sees none.
+	OnDial func(client *Node)
 	// Tick is the resolution of all machine clocks; 0 = nanoseconds. The runtime's own clock is not affected.
 	Tick time.Duration
 	// Scheduler decides when messages arrive; nil = each takes the latency that is drawn for it.
@@ -47,6 +49,11 @@ type Config struct {
 	// BackOff has each connection resend what a cut has held back when its own retransmission timer fires. Otherwise
 	// everything goes on at the end of the cut.
 	BackOff bool
+	// SkipIdleRounds lets each Routine leave out rounds without an effect. That changes the hash of a long run.
+	SkipIdleRounds bool
+	// LongestPoll is how long code under test may poll its clock before that counts as a spin loop. If it is 0, reading a
+	// clock never lets time pass.
+	LongestPoll time.Duration
 }
 
 // World is one simulated world. All methods are for the goroutine that Run gave it to (the engine's goroutine: the
@@ -89,8 +96,14 @@ type World struct {
 	onReply       func(*Message)
 	witness       Witness
 	failedWrites  sync.Map // see FailedWrite
+	deadWrites    sync.Map // see DeadWrites
 	earlyTimeouts sync.Map // see EarlyTimeout
 	over          oversleeping
+
+	routines      []*Routine // that may be skipping rounds
+	skippedRounds bool
+	ownEvents     int
+	blockedLoop   atomic.Pointer[BlockedLoop]
 }
 
 // Numbers of event streams that no machine or link has. They come first in their instant, in this order.

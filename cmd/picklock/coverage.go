@@ -32,6 +32,9 @@ func writeCoverage(in *source.LockSource, out io.Writer, rows []*campaign.Row, d
 		}
 		if campaign.Conclude(own) == campaign.AsExpected {
 			lines = slices.Concat(lines, summary.Steps(own, decided.GapsOf(lock.Name)), describe(own))
+			if lock.RacesUnchecked {
+				lines = append(lines, summary.RacesUnchecked+"; set GOFLAGS=-race for that")
+			}
 		}
 		if len(lines) == 0 {
 			continue

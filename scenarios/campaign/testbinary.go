@@ -59,6 +59,8 @@ type Description struct {
 	Known *[]impl.KnownDefect `json:",omitempty"`
 	// Confined is as in impl.Entry.
 	Confined bool `json:",omitempty"`
+	// RacesUnchecked says that it is Go code in a build without the race detector.
+	RacesUnchecked bool `json:",omitempty"`
 	// Draft says what the user has yet to fill in. Such an adapter can fail, but it cannot pass.
 	Draft string `json:",omitempty"`
 	// DefaultLease says that the lock declares no lease, so Lease is the default of its language.

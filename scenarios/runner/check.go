@@ -56,6 +56,7 @@ func (c *testCase) warn(rec *recording) {
 		History: rec.history, Scenario: c.scenario, Requests: rec.requests,
 		Observed: c.footprint.Observed, Growth: rec.growth, Inspected: c.inspected(), LateSignal: rec.lateSignal,
 		Candidates: c.footprint.locks.Candidates, Leftovers: rec.leftovers, Overslept: rec.oversleptAt >= 0,
+		BlockedLoop: rec.blockedLoop,
 	}
 	rec.warnings = warning.Find(seen)
 	if checker.Overall(rec.outcome.Verdicts) == checker.Violated {

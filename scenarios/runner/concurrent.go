@@ -12,28 +12,43 @@ import (
 
 func (s standIn) latestCall(context.Context) *functionCall { return s.called.Load() }
 
-// concurrentCall finds a call by its context, or else by the goroutine that started this one.
+// concurrentCall is the originOf a context, unless that is over.
 func (s standIn) concurrentCall(ctx context.Context) *functionCall {
+	if call := originOf(ctx); call != nil && !call.over.Load() {
+		return call
+	}
+	return nil
+}
+
+// originOf finds a call by its context, or else by the goroutine that started this one; nil if there is none.
+func originOf(ctx context.Context) *functionCall {
 	call, _ := declared.InvocationOf(ctx).Call.(*functionCall)
 	if first, is := sim.Purpose().(*requests.Call); is && call == nil {
 		call, _ = first.Of.(*functionCall)
-	}
-	if call == nil || call.over.Load() {
-		return nil
 	}
 	return call
 }
 
 // timerCall begins a call for work that the application has started by itself. It gets a thread of its own in the
-// history, and takes as long as work can.
-func (c *client) timerCall() *functionCall {
+// history, and takes as long as work can. It has the inputs of the call that has left it behind, which may be nil, but
+// not the entry point: that would change the signatures in accepted entries.
+func (c *client) timerCall(origin *functionCall) *functionCall {
 	r, call := c.run, &functionCall{}
+	if origin != nil && len(origin.words) > 1 {
+		call.words = append([]string{""}, origin.words[1:]...)
+	}
 	if call.span = r.entry.Guarantees.Job.Longest; r.world.Now() < 0 { // the history has not begun
 		c.process.Clock().Sleep(-r.world.Now())
 	}
 	c.do(func() {
 		call.by = r.timerThread(c)
 		call.by.beginCall(call, call.by.calls.Begin(faults.Acquire, false))
+		if origin != nil && !origin.enteredStandIn {
+			if r.origins == nil {
+				r.origins = map[int64]int64{}
+			}
+			r.origins[call.id], origin.enteredStandIn = origin.id, true
+		}
 	})
 	return call
 }

@@ -48,6 +48,7 @@ func (r *run) finishEvidence() {
 	}
 	_, log.ZooKeeper = r.backend.(*zooKeeper)
 	log.Servers, log.Function, log.Entered = max(r.scenario.Servers, 1), r.recorder.history.Header.Function(), r.entered
+	log.Origins, log.DeadWrites = r.origins, r.world.DeadWrites()
 	if granted := r.scenario.SessionTimeout(); granted < r.scenario.Lease {
 		log.GrantedTimeout = granted
 	}

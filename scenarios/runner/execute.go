@@ -52,6 +52,8 @@ type run struct {
 	exposed    exposure
 	runaway    runaway
 	spun       bool // a client has been slowed down outside of a wait
+	// dials counts those of each machine since a server last replied to it.
+	dials map[*sim.Node]int
 	// idleRequests are the latest that were sent outside of calls and holds.
 	idleRequests []idleRequest
 	// These say that a fault of the plan ends calls, or their callers.
@@ -74,6 +76,8 @@ type recording struct {
 	recovery   recovery
 	gap        gap
 	steps      int // the simulator's events
+	// blockedLoop is nil unless a guest's event loop was blocked.
+	blockedLoop *sim.BlockedLoop
 	// oversleptAt is when a waiter of the workload last began to oversleep.
 	oversleptAt time.Duration
 	// doubtsLockKeys says that a call has worked under a key that may be a lock, and is not known as one.
@@ -106,7 +110,8 @@ func (r *run) execute(t *testing.T) *recording {
 		Seed: r.setup.Seed, Trace: r.setup.Trace, Latency: r.scenario.Latency, Preparation: preparation,
 		RuntimeTimers: r.setup.Transport == Wire, Taps: []sim.Tap{r.tap}, Contain: r.policy.contain,
 		CoalesceReads: r.scenario.Reads == scenarios.CoalescedReads, IgnoreBlocked: r.turn != nil,
-		LinuxTCP: r.scenario.AsDeployed, BackOff: r.scenario.RealTiming,
+		LinuxTCP: r.scenario.AsDeployed, BackOff: r.scenario.RealTiming, SkipIdleRounds: !r.setup.AllIdleRounds,
+		LongestPoll: max(r.scenario.Lease, time.Second), OnDial: r.followRedials,
 	}
 	if r.explore(&config); r.schedule != nil {
 		config.Scheduler = r.schedule
@@ -116,12 +121,13 @@ func (r *run) execute(t *testing.T) *recording {
 	rec, o := &r.recording, r.recording.outcome
 	o.Plan, o.Origins, o.Swarmed, o.Targeted = r.setup.Plan, r.drawn.Templates, r.drawn.Swarmed, r.drawn.Targeted
 	o.Hash, o.Events, o.Trace, o.Output = result.Hash, result.Events, result.Trace, result.Output
+	o.SkippedIdleRounds, rec.blockedLoop = o.SkippedIdleRounds || result.SkippedRounds, result.BlockedLoop
 	r.policy.report(r, &result)
 	o.Instrumented, o.Err = sim.Instrumented(), cmp.Or(result.Err, o.Err, effort.Note(r.scenario.Name, r.sent))
 	if r.injector != nil {
 		o.Strikes = r.injector.Strikes()
 	}
-	rec.steps = r.runaway.steps
+	rec.steps = r.runaway.allSteps
 	r.measureLoad(o)
 	r.backend.finish()
 	rec.history, rec.requests, rec.blocked = &r.recorder.history, r.recorder.log.All, result.Blocked

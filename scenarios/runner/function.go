@@ -27,6 +27,8 @@ import (
 type functions struct {
 	// entered has the stacks from which the stand-ins were entered, by the index of the event; nil without a full trace.
 	entered map[int64][]evidence.Frame
+	// origins is evidence.Log.Origins.
+	origins map[int64]int64
 	// settledWorks counts the pieces of work that began after all faults.
 	settledWorks atomic.Int64
 	// awaitsDuty says that the run goes on until a loop does the duty at the end of the workload.
@@ -45,6 +47,7 @@ type functions struct {
 // functionCall is one call of a job or a loop.
 type functionCall struct {
 	by *client
+	id int64 // the index of its first event
 	// words are its entry point and its inputs, if the job declares calls.
 	words []string
 	// phase is the latest of the operations as which the call is recorded, and open says that it has not returned.
@@ -63,6 +66,7 @@ type functionCall struct {
 	wroteUntested bool
 
 	work
+	relay *workRelay // nil without the race detector
 }
 
 // forFunction is the policy for a job or a loop. It has no handle to probe, and picklock's workload assumes
@@ -93,7 +97,9 @@ func (c *client) callFunction(call *functionCall, begun, ended func()) {
 	})
 	c.called.Store(call)
 	done := c.process.Work(first)
+	stopRelay := c.startWorkRelay(ctx, call)
 	err := c.lock.(declared.Function)(ctx)
+	stopRelay()
 	if done(); c.stopped() {
 		return
 	}
@@ -120,6 +126,7 @@ func (c *client) callFunction(call *functionCall, begun, ended func()) {
 // beginCall records the event that gives a call its identity.
 func (c *client) beginCall(call *functionCall, first *requests.Call) {
 	c.function, c.callID = call, int64(len(c.run.recorder.history.Events))+1
+	call.id = c.callID
 	e := history.Event{F: history.Acquire}
 	if len(call.words) > 0 {
 		e.Value = call.words[0]

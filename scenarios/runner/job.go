@@ -162,13 +162,20 @@ func (s standIn) Work(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	c := s.client
-	if call != nil {
-		c = call.by
-	} else {
-		call = s.timerCall()
+	if call == nil {
+		call = s.timerCall(originOf(ctx))
 		defer s.endTimerCall(call)
+		return s.doWork(ctx, call)
 	}
+	if relayed, result := call.relay.try(ctx, s.process); relayed {
+		return result
+	}
+	return standIn{call.by}.doWork(ctx, call)
+}
+
+// doWork does one piece of a call's work.
+func (s standIn) doWork(ctx context.Context, call *functionCall) error {
+	c := s.client
 	stack := c.source(ctx)
 	span, result := call.enter(declared.IsWrite(ctx))
 	defer call.leave()

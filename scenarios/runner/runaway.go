@@ -14,7 +14,7 @@ import (
 )
 
 // The limits on the simulator's events in a run of user code, relative to the limit on history events. The goroutines
-// are counted at the first, and again whenever the number of events has doubled.
+// are counted at the first, and again whenever the number of events has doubled. Only the clients' events count.
 const (
 	firstCensusPart = 10
 	mostStepsFactor = 20
@@ -39,6 +39,7 @@ const (
 
 // runaway ends a run of user code that would take minutes although its history stays short.
 type runaway struct {
+	allSteps          int // with sim.World.OwnEvents
 	steps, nextCensus int
 	piles             map[*client]pile // at the latest census
 	// restsFrom is the step since which no call or hold is under way; 0 = one may be.
@@ -55,8 +56,9 @@ type pile struct {
 // stopRunaway is called after each event.
 func (r *run) stopRunaway() {
 	w := &r.runaway
-	w.steps++
-	if w.steps == r.stepBudget {
+	w.allSteps++
+	w.steps = w.allSteps - r.world.OwnEvents()
+	if w.allSteps == r.stepBudget {
 		r.fail(errCostlyRerun)
 	}
 	if w.steps < max(w.nextCensus, r.eventLimit/firstCensusPart) || !r.policy.contain || r.scenario.Grants > 0 {

@@ -46,6 +46,10 @@ type Setup struct {
 	Oversleep Oversleep `json:",omitzero"`
 	Rerun     Rerun     `json:",omitzero"`
 
+	// AllIdleRounds keeps servers from skipping idle rounds (see sim.Routine), and idle clients from skipping dials.
+	// A saved run that has skipped neither is replayed with it.
+	AllIdleRounds bool `json:",omitempty"`
+
 	// Exchanges has the outcome tell what the servers were asked and answered.
 	Exchanges bool
 
@@ -88,6 +92,8 @@ type Outcome struct {
 	Decisions []strategy.Decision
 	// Oversleep is what a setup needs to make this run with these decisions; zero if no waiter overslept.
 	Oversleep Oversleep `json:",omitzero"`
+	// SkippedIdleRounds says that Setup.AllIdleRounds would have given another hash.
+	SkippedIdleRounds bool `json:",omitempty"`
 	// Unconfirmed says that a late waiter can have caused a violation, and that Setup.Rerun has left out the rerun.
 	Unconfirmed bool `json:",omitempty"`
 	// Steps are those that the threads began, thread by thread; nil without a full trace.

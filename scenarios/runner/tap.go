@@ -38,6 +38,9 @@ func (r *run) tap(point sim.Point, m *sim.Message) {
 			r.followAbandoned(m)
 		}
 	}
+	if point == sim.PointReply {
+		r.endRedials(m)
+	}
 	if r.injector != nil {
 		r.injector.Tap(point, m)
 	}

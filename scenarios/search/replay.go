@@ -42,7 +42,8 @@ import (
 //	end
 //
 // The lines come in this order; those of the strategy, of the kind, of the mechanism and of decisions may be missing. A
-// line such as "oversleep after-2" before the seed says that waiters skip attempts, see runner.Oversleep.
+// line such as "oversleep after-2" before the seed says that waiters skip attempts, see runner.Oversleep. The line
+// "idle-rounds skipped" after it says the same of idle machines, see runner.Setup.AllIdleRounds.
 //
 // A scenario is one that comes with the program, or the file scenario.yaml beside the replay file. The plan says what
 // goes wrong and the decisions how long messages and spans of programs take; the seed decides everything else. A
@@ -60,6 +61,8 @@ type Replay struct {
 	// Build is "instrumented" or "plain" for a user-supplied lock; "" if the file does not say.
 	Build string
 	Hash  uint64
+	// SkippedRounds is runner.Outcome.SkippedIdleRounds. Without it the run is replayed with all rounds.
+	SkippedRounds bool
 	// Wanted is the violation, and Holds says that it must not be seen.
 	runner.Wanted
 	Holds bool
@@ -71,6 +74,9 @@ const ReplayFile = "replay.txt"
 const (
 	replayFormat  = "picklock replay "
 	replayVersion = "2"
+
+	// A file without this setting is run with all rounds, as releases up to 51a622b8 ran it.
+	idleRounds, skipped = "idle-rounds", "skipped"
 )
 
 // replayLine is a line "key value" of a replay file: how it is read and written.
@@ -118,6 +124,17 @@ var replayLines = []replayLine{
 		r.Oversleep, err = runner.ParseOversleep(value)
 		return err
 	}, func(r *Replay) string { return r.Oversleep.String() }},
+	{idleRounds, skipped, true, func(r *Replay, value string) error {
+		if r.SkippedRounds = value == skipped; !r.SkippedRounds {
+			return errors.New("want " + skipped)
+		}
+		return nil
+	}, func(r *Replay) string {
+		if r.SkippedRounds {
+			return skipped
+		}
+		return ""
+	}},
 	{"seed", "17", false, func(r *Replay, value string) (err error) {
 		if r.Seed, err = strconv.ParseUint(value, 10, 64); err != nil {
 			return fmt.Errorf("want a number from 0 to %d", uint64(1<<64-1))
@@ -277,6 +294,7 @@ func (r *Replay) load(folder string) (runner.Setup, error) {
 	}
 	setup := r.Setup
 	setup.Strategy = "" // the decisions say what it did
+	setup.AllIdleRounds = !r.SkippedRounds
 	var err error
 	if setup.Scenario, err = scenarios.Load(word); err != nil {
 		return setup, err
@@ -372,5 +390,6 @@ func ReplayOf(setup runner.Setup, outcome *runner.Outcome, choice runner.Choice)
 	r.Transport, r.Build = cmp.Or(r.Transport, runner.Direct), buildOf(setup, outcome)
 	r.Strategy = strategy.ForSeed(r.Strategy, r.Seed)
 	r.Plan, r.FixedPlan, r.Decisions, r.Oversleep = outcome.Plan, true, outcome.Decisions, outcome.Oversleep
+	r.SkippedRounds = outcome.SkippedIdleRounds
 	return r
 }

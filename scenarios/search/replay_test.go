@@ -160,8 +160,9 @@ func TestReplayRoundTrip(t *testing.T) {
 	}
 	rapid.Check(t, func(t *rapid.T) {
 		r := &Replay{
-			Program: rapid.StringMatching(`[!-~]( ?[!-~]){0,10}`).Draw(t, "program"),
-			Named:   rapid.SampledFrom([]string{"dead-record", "x", scenarios.ScenarioFile}).Draw(t, "scenario"),
+			SkippedRounds: rapid.Bool().Draw(t, "skipped rounds"),
+			Program:       rapid.StringMatching(`[!-~]( ?[!-~]){0,10}`).Draw(t, "program"),
+			Named:         rapid.SampledFrom([]string{"dead-record", "x", scenarios.ScenarioFile}).Draw(t, "scenario"),
 			Setup: runner.Setup{
 				Implementation: rapid.SampledFrom([]string{"redis/getset", "redis/getset-repaired!loser-writes"}).Draw(t, "impl"),
 				Transport:      rapid.SampledFrom([]runner.Transport{runner.Direct, runner.Wire}).Draw(t, "transport"),

@@ -48,6 +48,8 @@ type Script struct {
 	Expected string
 	// Build is as in Replay.
 	Build string
+	// SkippedRounds is as in Replay.
+	SkippedRounds bool
 }
 
 // scriptScenario is the command that begins a script.
@@ -77,6 +79,9 @@ func (s *Script) String() string {
 	if text := s.Oversleep.String(); text != "" {
 		b.WriteString(" oversleep=" + text)
 	}
+	if s.SkippedRounds {
+		b.WriteString(" " + idleRounds + "=" + skipped)
+	}
 	b.WriteString("\n")
 	for _, decision := range s.Decisions {
 		b.WriteString(decision.String() + "\n")
@@ -88,7 +93,7 @@ func (s *Script) String() string {
 // ScriptOf is the script of a run.
 func ScriptOf(setup runner.Setup, outcome *runner.Outcome, prose []string) *Script {
 	setup.Transport, setup.Oversleep = cmp.Or(setup.Transport, runner.Direct), outcome.Oversleep
-	return &Script{prose, setup, Events(outcome), buildOf(setup, outcome)}
+	return &Script{prose, setup, Events(outcome), buildOf(setup, outcome), outcome.SkippedIdleRounds}
 }
 
 // Play runs the script and returns what comes of it, as Expected has it.
@@ -212,6 +217,7 @@ func (s *Script) run(p *lines) error {
 			return p.fail("%v", err)
 		}
 	}
+	s.AllIdleRounds = !s.SkippedRounds
 	if s.Implementation == "" {
 		return p.fail("want an implementation, such as impl=redis/getset")
 	}
@@ -255,6 +261,10 @@ func (s *Script) set(word string) (err error) {
 	case "oversleep":
 		if s.Oversleep, err = runner.ParseOversleep(value); err != nil {
 			return fmt.Errorf("oversleep %q: %w", value, err)
+		}
+	case idleRounds:
+		if s.SkippedRounds = value == skipped; !s.SkippedRounds {
+			return fmt.Errorf("%s %q: want %s", idleRounds, value, skipped)
 		}
 	case "transport":
 		s.Transport, err = runner.ParseTransport(value)

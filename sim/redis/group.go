@@ -142,15 +142,16 @@ func (m *Machine) join() {
 	}
 	l := &source{address: m.primary.address, primary: m.primary.server, port: silent{}}
 	l.closed = func() {
-		pause := time.Second
-		if l.synced {
-			pause = 0
-		}
-		m.node.After(pause, func() {
+		again := func() {
 			if m.replication.source == l {
 				m.join()
 			}
-		})
+		}
+		if l.synced {
+			m.node.After(0, again)
+		} else {
+			m.rejoins.Next(longestIdle, again)
+		}
 	}
 	m.server.follow(l)
 	if !m.node.Crashed() {

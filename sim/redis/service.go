@@ -3,6 +3,7 @@ package redis
 import (
 	"bytes"
 	"slices"
+	"time"
 
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -10,6 +11,8 @@ import (
 // Machine is a Redis server as a machine of a world: it answers at the instant at which a request arrives, and its own
 // clock drives TIME, expiry and time-outs.
 type Machine struct {
+	expiries, rejoins *sim.Routine
+
 	*server
 	Protocol
 
@@ -54,6 +57,7 @@ func NewMachine(w *sim.World, options Options) *Machine {
 	m.node = w.NewNode(sim.NodeConfig{
 		Name: options.Name, Service: m, OnRestart: options.OnRestart, Processor: options.Processor,
 	})
+	m.expiries, m.rejoins = m.node.NewRoutine(expiryCycle), m.node.NewRoutine(time.Second)
 	m.server = takeServer(config{
 		now: m.node.Wall, after: m.node.After, seed: options.Seed, onCommand: options.OnCommand,
 		onBlock: options.OnBlock, onUnsupported: options.OnUnsupported, version: options.Version,

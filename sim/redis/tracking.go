@@ -262,17 +262,29 @@ func (s *server) broadcast() {
 // expiryCycle is how often Redis looks for keys that are over and that nobody has touched.
 const expiryCycle = 100 * time.Millisecond
 
+// longestIdle is as long as a run can be.
+const longestIdle = 1000 * 24 * time.Hour
+
 // cycle looks for keys that are over, for as long as there are keys that expire and somebody to be told of it.
 func (s *server) cycle() {
-	if !s.tracked || s.follows() || s.stopCycle != nil || s.config.after == nil || s.clock.earliest == math.MaxInt64 {
+	if !s.tracked || s.follows() || s.config.after == nil || s.clock.earliest == math.MaxInt64 {
 		return
 	}
-	s.stopCycle = s.config.after(expiryCycle, func() {
+	round := func() {
 		s.stopCycle = nil
 		s.tick()
 		s.settle()
 		s.cycle()
-	})
+	}
+	switch running := s.stopCycle != nil; {
+	case running && s.machine != nil:
+		s.machine.expiries.Wake() // a key may now expire sooner
+	case s.machine != nil:
+		idle := time.Duration(min(s.clock.earliest-s.clock.millis, horizon)) * time.Millisecond
+		s.stopCycle = s.machine.expiries.Next(min(idle, longestIdle), round)
+	case !running:
+		s.stopCycle = s.config.after(expiryCycle, round)
+	}
 }
 
 // hasListeners reports whether a client is told of changed keys.

@@ -46,6 +46,11 @@ type Log struct {
 	Function string `json:",omitempty"`
 	// Entered has the stacks from which a job began its work or a loop did its duty, by the index of that event.
 	Entered map[int64][]Frame `json:",omitempty"`
+	// Origins has, for work in the background, the call that did none itself and left it behind. Both are given by the
+	// index of their first event.
+	Origins map[int64]int64 `json:",omitempty"`
+	// DeadWrites has, for each machine, when it last wrote to a broken connection on which a write had failed before.
+	DeadWrites map[string]time.Duration `json:",omitempty"`
 	// Methods says where the lock's Lock, Unlock and so on are defined.
 	Methods map[string]Frame `json:",omitempty"`
 	// Absent names the optional methods that the lock does not have.

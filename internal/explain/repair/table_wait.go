@@ -49,6 +49,12 @@ var waitRepairs = []Repair{
 		"Waiters that retry at once load the server, and keep getting in each other's way.",
 	},
 	{
+		"blocked-event-loop",
+		only("Await the asynchronous form of that call, such as asyncio.sleep, or move it to a thread with " +
+			"asyncio.to_thread."),
+		"While a coroutine blocks, no other task of its process runs, not even one that renews or releases a lock.",
+	},
+	{
 		"stuck/retrying/free-lock",
 		[]step{
 			otherwise("Send a complete, new acquire in each attempt, and reconnect after an error."),

@@ -81,6 +81,9 @@ func (tr *trial) pass(result *gate.Result) string {
 	if len(result.Replays) > 0 {
 		lines = append(lines, quantity.Plural(len(result.Replays), "regression case")+" replayed")
 	}
+	if tr.lock.RacesUnchecked {
+		lines = append(lines, summary.RacesUnchecked+"; run go test -race for that")
+	}
 	if tr.whyPlain != "" {
 		lines = append(lines, tr.plainNote())
 	}

@@ -22,6 +22,7 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/sim"
 )
 
 // Test tests a lock, or does what the process that started this one asks for. servers and lease are the lock's.
@@ -40,6 +41,7 @@ func Test(t *testing.T, entry impl.Entry, servers int, lease time.Duration) {
 	chance.Prepare(t)
 	description := campaign.DescriptionOf(entry, servers, cmp.Or(lease, entry.Lease))
 	description.Version, description.Test, description.DefaultLease = artifact.Version(), t.Name(), lease == 0
+	description.RacesUnchecked = !sim.DetectsRaces
 	switch {
 	case os.Getenv(campaign.DescribeVariable) != "":
 		err = campaign.Describe(description)

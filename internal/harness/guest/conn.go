@@ -114,6 +114,16 @@ func (c *conn) write(a *action) {
 	c.unansweredSince = cmp.Or(c.unansweredSince, max(c.machine.process.Elapsed(), 1))
 }
 
+// wroteInVain takes the action broken.
+func (m *machine) wroteInVain(conn int64) {
+	first, failedBefore := m.broken[conn]
+	if now := m.process.Elapsed(); !failedBefore {
+		m.broken[conn] = now
+	} else if now > first {
+		m.process.NoteDeadWrite()
+	}
+}
+
 func (c *conn) close() {
 	delete(c.machine.conns, c.id)
 	c.abandon()

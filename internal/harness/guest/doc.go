@@ -58,11 +58,15 @@
 //	write CONN CALL <BYTES> <STACK>
 //	keepalive CONN SPAN           how long a half-open connection lasts; 0 is for ever
 //	close CONN
+//	broken CONN                   a write has failed, since the connection had ended; only if TRACED
 //	point LINE <FILE>             a thread is at a preemption point; the host answers at once, within the step,
 //	                              with a line that has the span for which the thread sleeps
 //	parameter UNIT <NAME>         the host answers likewise, with the parameter as a number, or "-" if it is not
 //	                              given. A duration is a multiple of the span UNIT
 //	backoff SPAN                  the client library sleeps for this long before it retries
+//	busy SPAN                     its only thread has polled the clock for this long; the rest of the step comes after
+//	                              that, and so do further events
+//	blocked SPAN <STACK>          a call has kept its event loop from running for this long
 //	return CALL ok|busy|cancelled|error <TEXT>
 //	                              after new, TEXT lists the handle's methods, "lost" if it reports losses,
 //	                              and NAME=true for its properties that are true

@@ -57,6 +57,7 @@ type machine struct {
 	standIn declared.StandIn
 	errors  declared.ErrorSink
 	idling  idling
+	busy    *backlog // nil unless its only thread polls the clock
 
 	timer  clockwork.Timer
 	wakeAt int64
@@ -64,7 +65,8 @@ type machine struct {
 	last   stamp         // of its latest step
 	uptime time.Duration // what its monotonic clock shows beyond that of its node
 	conns  map[int64]*conn
-	calls  []*call // by number, from 1
+	broken map[int64]time.Duration // when a write to each of those connections first failed
+	calls  []*call                 // by number, from 1
 	stacks map[string][]runtime.Frame
 }
 
@@ -89,7 +91,7 @@ func (g *Guest) machine(on *picklock.Machine) *machine {
 	m := &machine{
 		guest: g, id: g.booted, on: on, process: process, clock: on.Clock(), wakeAt: noTimer, conns: map[int64]*conn{},
 		stacks: map[string][]runtime.Frame{}, works: map[int64]context.CancelFunc{},
-		constructing: make(chan struct{}, 1),
+		constructing: make(chan struct{}, 1), broken: map[int64]time.Duration{},
 	}
 	if m.boot() {
 		g.machines = append(g.machines, m)
@@ -158,6 +160,10 @@ func (m *machine) stepLocked(e event) []action {
 	if m.process.Context().Err() != nil || m.exited.Load() {
 		return nil
 	}
+	if m.busy != nil && !e.isQuery() {
+		m.busy.events = append(m.busy.events, e)
+		return nil
+	}
 	if e.verb == "tick" {
 		m.wakeAt = noTimer
 	}
@@ -175,10 +181,18 @@ func (m *machine) stepLocked(e event) []action {
 		m.changes++
 	}
 	m.observe(e, actions)
+	m.performAll(actions, now)
+	return actions
+}
+
+func (m *machine) performAll(actions []action, now time.Time) {
 	for i := 0; i < len(actions) && !m.exited.Load(); i++ {
+		if actions[i].verb == "busy" {
+			m.stayBusy(actions[i:])
+			return
+		}
 		m.perform(&actions[i], now)
 	}
-	return actions
 }
 
 func (m *machine) perform(a *action, now time.Time) {
@@ -200,6 +214,10 @@ func (m *machine) perform(a *action, now time.Time) {
 	case "backoff":
 		// A backoff that doubles without a cap grows with the outage.
 		m.process.BackOff(min(micros(a.id), max(maxTimeout, 2*m.process.Elapsed())))
+	case "broken":
+		m.wroteInVain(a.id)
+	case "blocked":
+		m.process.BlockedLoop(lockcode.Site(lockcode.Blame(lockcode.Parse(a.detail))), micros(a.id))
 	case "raised":
 		m.raised(a)
 	case "log":

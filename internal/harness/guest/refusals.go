@@ -24,7 +24,7 @@ type refusals struct {
 // changesNothing reports whether a step was only a query of the host, or a call that was refused at once.
 func changesNothing(e event, actions []action) bool {
 	refuses := func(a action) bool { return a.verb == "return" && a.id == e.id && a.word == "busy" }
-	acts := func(a action) bool { return a.verb != "log" && a.verb != "idle" && !refuses(a) }
+	acts := func(a action) bool { return a.verb != "log" && a.verb != "broken" && a.verb != "idle" && !refuses(a) }
 	return e.verb == "timers" ||
 		e.verb == "call" && slices.ContainsFunc(actions, refuses) && !slices.ContainsFunc(actions, acts)
 }

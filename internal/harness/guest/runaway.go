@@ -41,7 +41,7 @@ func (m *machine) watchIdling(actions []action) {
 		s.wakeUps = 0
 	}
 	for _, a := range actions {
-		if a.verb != "idle" && a.verb != "log" {
+		if a.verb != "idle" && a.verb != "log" && a.verb != "broken" {
 			s.wakeUps = 0
 		}
 	}

@@ -22,6 +22,9 @@ var optional = []checker.Property{
 // coverageOf has the lines that only one subject needs.
 var coverageOf = subject.Table[func([]*campaign.Row) []string]{Lock: ofLock, Job: Invariant, Loop: Invariant}
 
+// RacesUnchecked is what a pass of Go code says without the race detector.
+const RacesUnchecked = "data races were not checked"
+
 // Coverage describes the coverage of one lock's rows.
 func Coverage(rows []*campaign.Row) []string {
 	tested, g := decide.SubjectOf(rows), decide.GuaranteesOf(rows)

@@ -40,6 +40,11 @@ func (x *experiment) prove() ([]string, Basis) {
 	if beside := x.try(Trial{KeepsStore: true, Due: free.Time}); beside.Works {
 		return x.brokenLock(free, beside)
 	}
+	// The lock's name can come from the store. Without the holder's writes there, the rival has taken another lock.
+	withStore, _ := x.blockers(Trial{KeepsStore: true})
+	if locks := x.withoutMarks(withStore); locks != nil {
+		return locks, KeptOut
+	}
 	return nil, ""
 }
 

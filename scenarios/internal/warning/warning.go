@@ -2,6 +2,7 @@
 package warning
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
+	"github.com/picklock-dev/picklock/sim"
 )
 
 // Recording is what a run has shown.
@@ -31,6 +33,8 @@ type Recording struct {
 	Leftovers []Leftover
 	// Overslept says that a waiter of the workload was made late.
 	Overslept bool
+	// BlockedLoop is nil unless a guest's event loop was blocked.
+	BlockedLoop *sim.BlockedLoop
 }
 
 // Finding is a warning with its evidence.
@@ -69,7 +73,12 @@ var detectors = []struct {
 // Find lists the warnings of a run.
 func Find(r *Recording) []Finding {
 	finders := subject.Table[func(*Recording) []Finding]{Lock: ofLock, Job: ofJob, Loop: ofApplication}
-	return finders.For(subject.Of(&r.Header))(r)
+	found := finders.For(subject.Of(&r.Header))(r)
+	if b := r.BlockedLoop; b != nil {
+		found = append(found, Finding{Name: scenarios.BlockedEventLoop, Text: fmt.Sprintf(
+			"a blocking call at %s stopped the event loop of %s for %v", b.Site, b.Machine, b.For.Round(10*time.Microsecond))})
+	}
+	return found
 }
 
 func ofLock(r *Recording) (found []Finding) {

@@ -47,6 +47,7 @@ function parameter(name, fallback) {
  */
 export function machineOf([lease, permits, addresses, ...keys]) {
   machine.hasLoaded = true;
+  machine.lease = Number(lease);
   const servers = addresses.split(',').map(parseAddress);
   const urls = servers[0].port === ZOOKEEPER_PORT ? [addresses] : addresses.split(',').map((at) => `redis://${at}`);
   return {

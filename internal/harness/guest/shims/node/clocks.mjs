@@ -1,15 +1,22 @@
 // Every way to read the time, on the machine's clocks.
 import os from 'node:os';
 import { machine, patch } from './machine.mjs';
+import { countReading } from './polling.mjs';
 
-const now = () => Math.floor(machine.wall / 1000);
-const uptime = () => machine.monotonic / 1e6;
+/** @param {'wall' | 'monotonic'} clock */
+function read(clock) {
+  countReading();
+  return machine[clock];
+}
+
+const now = () => Math.floor(read('wall') / 1000);
+const uptime = () => read('monotonic') / 1e6;
 
 function hrtime([seconds, nanoseconds] = [0, 0]) {
-  const span = machine.monotonic * 1000 - seconds * 1e9 - nanoseconds;
+  const span = read('monotonic') * 1000 - seconds * 1e9 - nanoseconds;
   return [Math.floor(span / 1e9), span % 1e9];
 }
-hrtime.bigint = () => BigInt(machine.monotonic) * 1000n;
+hrtime.bigint = () => BigInt(read('monotonic')) * 1000n;
 
 export function install() {
   const SimulatedDate = new Proxy(Date, {
@@ -19,7 +26,7 @@ export function install() {
   patch(Date, { now });
   patch(Date.prototype, { constructor: SimulatedDate });
   patch(globalThis, { Date: SimulatedDate });
-  patch(performance, { now: () => machine.monotonic / 1000 });
+  patch(performance, { now: () => read('monotonic') / 1000 });
   Object.defineProperty(performance, 'timeOrigin', { get: () => (machine.wall - machine.monotonic) / 1000 });
   patch(process, { hrtime, uptime });
   patch(os, { uptime });

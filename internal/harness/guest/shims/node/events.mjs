@@ -8,6 +8,7 @@ import * as frameworks from './frameworks.mjs';
 import * as host from './host.mjs';
 import * as jobs from './jobs.mjs';
 import { Machine, machine, switchTo } from './machine.mjs';
+import * as polling from './polling.mjs';
 import * as pristine from './pristine.mjs';
 import { traceCallers } from './stacks.mjs';
 import { accessed } from './store.mjs';
@@ -27,6 +28,7 @@ function nextEvent() {
   switchTo(/** @type {Machine} */ (machines.get(key)));
   machine.monotonic = Number(monotonic);
   machine.wall = Number(wall);
+  polling.reset();
   switch (verb) {
     case 'data':
     case 'open':

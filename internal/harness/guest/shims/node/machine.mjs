@@ -40,6 +40,9 @@ export class Machine {
   monotonic = 0;
   wall = 0;
   lastId = 0;
+  lease = 0;
+  /** A loop has polled its clock. */
+  hasPolled = false;
   /** The user's file has been loaded. */
   hasLoaded = false;
   /** The host wants to know who starts its timers. */

@@ -81,6 +81,12 @@ export class Socket extends Duplex {
 
   _read() {}
 
+  /** @param {[any, any?, any?]} args */
+  write(...args) {
+    if (this.#home.traced && (this.destroyed || this.writableEnded)) this.#home.send(`broken ${this.#id}`);
+    return super.write(...args);
+  }
+
   /**
    * @param {{chunk: Buffer}[]} chunks
    * @param {Done} done

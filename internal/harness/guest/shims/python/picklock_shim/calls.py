@@ -76,7 +76,7 @@ class Handle:
         self._task: Any = None  # a coroutines.Caller, if the lock uses asyncio
         addresses = scheduler.machine.servers = [_address(server) for server in servers.split(",")]
         names = [host.decode(key) for key in keys]
-        seconds = int(lease) / 1e6
+        seconds = scheduler.machine.lease = int(lease) / 1e6
         machine, request = scheduler.machine.name, Request(names[0], names, seconds, 1)
         clock = _address(scheduler.machine.time_server)
         on = Machine(machine, names[0], names, seconds, int(permits), servers, addresses, *addresses[0], request, clock)

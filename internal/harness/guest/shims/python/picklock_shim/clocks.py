@@ -13,16 +13,39 @@ from . import patch, scheduler, stacks
 
 _SHORTEST_SLEEP = 1e-4  # seconds; sleep(0) in a loop must let time pass
 
+# A loop that polls the clock lets time pass, by the rule of sim/polling.go.
+_FREE_READINGS, _READINGS, _GROWTH = 10_000, 1000, 100
+
+
+def _count_reading() -> None:
+    if task := scheduler.running:
+        task.readings += 1
+        if task.readings >= _READINGS and (scheduler.machine.has_polled or task.readings >= _FREE_READINGS):
+            _sleep_in_poll(task)
+
+
+def _sleep_in_poll(task: scheduler.Task) -> None:
+    machine, waited = scheduler.machine, task.polled
+    if waited > max(machine.lease, 1):
+        stacks.stop("abort 0 spin-loop", "a loop has polled the clock for longer than the lease")
+    span = max(0.001, waited / _GROWTH)
+    machine.has_polled = True
+    scheduler.block(bool, span)
+    task.polled = waited + span
+
 
 def _wall() -> float:
+    _count_reading()
     return scheduler.machine.wall / 1e6
 
 
 def _monotonic() -> float:
+    _count_reading()
     return scheduler.machine.monotonic / 1e6
 
 
 def _nanoseconds(clock: int) -> int:
+    _count_reading()
     is_wall = clock in (time.CLOCK_REALTIME, getattr(time, "CLOCK_TAI", None))
     return 1000 * (scheduler.machine.wall if is_wall else scheduler.machine.monotonic)
 

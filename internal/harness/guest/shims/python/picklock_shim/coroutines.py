@@ -7,14 +7,16 @@ import inspect
 import sys
 from collections.abc import Callable
 from concurrent.futures import Future
+from types import FrameType
 from typing import Any
 
-from . import census, patch, scheduler, stacks, threads
+from . import census, host, patch, scheduler, stacks, threads
 from .call import Call
 
 _create_task = asyncio.BaseEventLoop.create_task
 _log_exception = asyncio.BaseEventLoop.default_exception_handler
 _sleep = asyncio.sleep
+_BLOCKING_MODULES = (".clocks", ".network", ".threads")  # of the shim; its other waits are those of the stand-ins
 
 
 def _create_named_task(loop: asyncio.BaseEventLoop, coroutine: Any, **options: Any) -> asyncio.Task[Any]:
@@ -58,7 +60,31 @@ async def _noted_sleep(delay: float, result: Any = None) -> Any:
     return await _sleep(delay, result)
 
 
+def _report_blocked_loop(span: int) -> None:
+    """Reports a wait that has just kept an event loop from running. During a stall, any mutex can cause one."""
+    machine = scheduler.machine
+    if machine.has_blocked_loop or machine.preemptible or asyncio._get_running_loop() is None:
+        return
+    waiter = sys._getframe(2)
+    if waiter.f_globals["__name__"].endswith(_BLOCKING_MODULES) and _is_users_callback(waiter):
+        machine.has_blocked_loop = True
+        machine.send(f"blocked {span} {host.encode(stacks.site() or stacks.of_frame(waiter))}")
+
+
+def _is_users_callback(frame: FrameType | None) -> bool:
+    """False in the loop's own wait, and in a constructor or a plain method, which only the shim runs on the loop."""
+    while frame:
+        code = frame.f_code
+        if code is Caller._serve.__code__ or code.co_name == "_run_once":
+            return False
+        if code.co_flags & inspect.CO_COROUTINE or code is asyncio.Handle._run.__code__:
+            return True
+        frame = frame.f_back
+    return False
+
+
 def install() -> None:
+    scheduler.after_waiting = _report_blocked_loop
     patch(asyncio, sleep=_noted_sleep)
     patch(asyncio.BaseEventLoop, create_task=_create_named_task, default_exception_handler=_handle_exception)
 

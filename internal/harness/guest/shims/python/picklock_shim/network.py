@@ -134,6 +134,8 @@ class Socket:
         self._check()
         if self._errno or self._shut or not self._connected:
             self._check_tcp()
+            if self._home.traced:
+                host.send(f"broken {self._id}")
             raise _error(self._errno or errno.EPIPE)
         view = memoryview(data)
         if self._twin:

@@ -51,6 +51,8 @@ class Machine:
         self.random = random.Random(seed + 1)  # apart, so that random.seed leaves os.urandom alone
         self.monotonic = self.wall = self.ticked = 0
         self.ended = self.preemptible = self.locates = self.observes = False
+        self.has_polled = self.has_blocked_loop = False
+        self.lease = 0.0  # seconds
         self.servers: list[tuple[str, int]] = []
         self.tasks: list[Task] = []
         self.locals: dict[object, Any] = {}  # see Local
@@ -99,6 +101,7 @@ class Task:
         self.wake_at = NEVER
         self.done = self.preemptible = False
         self.kills = self.empty_waits = 0
+        self.readings, self.polled = 0, 0.0  # of the clock since its last wait, and the seconds that those have taken
         self.carrier = _idle_carriers.pop() if _idle_carriers else _Carrier()
         machine.tasks.append(self)
 
@@ -143,6 +146,7 @@ running: Task | None = None
 next_event: Callable[[], object] = object  # both are set by events.serve
 before_blocking: Callable[[], object] = object
 trace_thread: Callable[[], object] = object  # set by preemption.install
+after_waiting: Callable[[int], None] | None = None  # set by coroutines.install
 _idle_carriers: list[_Carrier] = []
 
 
@@ -180,6 +184,7 @@ def block(ready: Callable[[], object], timeout: float | None = None) -> bool:
     task = running
     if task is None or task.carrier.ident != get_ident():  # a finalizer between two runs
         raise Killed
+    task.readings, task.polled = 0, 0.0
     if not machine.ended:
         if timeout is not None and timeout <= 0:
             task.empty_waits += 1
@@ -193,12 +198,15 @@ def block(ready: Callable[[], object], timeout: float | None = None) -> bool:
             task.wake_at = machine.monotonic + math.ceil(timeout * 1e6)
         if machine.traced or machine.locates:
             before_blocking()
+        began = machine.monotonic
         successor = _pick()
         if successor is not task:
             successor.carrier.gate.release()
             task.carrier.gate.acquire()
         task.ready = bool  # or it would keep a dropped socket open
         task.resume()
+        if after_waiting and machine.monotonic > began:
+            after_waiting(machine.monotonic - began)
     check_alive()
     return bool(ready())
 

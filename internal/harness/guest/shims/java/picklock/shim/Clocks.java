@@ -10,16 +10,16 @@ public final class Clocks {
 
     @Hook(value = "java/lang/System", at = CALLS)
     public static long nanoTime() {
-        return Scheduler.simulated() ? Scheduler.node.monotonic * 1000 : System.nanoTime();
+        return Scheduler.simulated() ? Polling.read().monotonic * 1000 : System.nanoTime();
     }
 
     @Hook(value = "java/lang/System", at = CALLS)
     public static long currentTimeMillis() {
-        return Scheduler.simulated() ? Scheduler.node.wall / 1000 : System.currentTimeMillis();
+        return Scheduler.simulated() ? Polling.read().wall / 1000 : System.currentTimeMillis();
     }
 
     @Hook("java/time/Clock")
     public static Instant currentInstant() {
-        return Instant.EPOCH.plusNanos(Scheduler.node.wall * 1000);
+        return Instant.EPOCH.plusNanos(Polling.read().wall * 1000);
     }
 }

@@ -84,6 +84,9 @@ final class Connection {
     }
 
     void write(byte[] data, int offset, int length) throws IOException {
+        if (failure != null && node.traced && Scheduler.simulated()) {
+            node.send("broken " + id);
+        }
         check();
         String hex = Host.HEX.formatHex(data, offset, offset + length);
         String site = node.traced ? Host.encode(Stacks.site()) : "";

@@ -41,6 +41,7 @@ final class Node {
     long ticked;
     int leaseMillis;
     boolean ended;
+    boolean hasPolled;
     boolean preemptible;
     boolean concurrent;
     boolean locatesTimers;

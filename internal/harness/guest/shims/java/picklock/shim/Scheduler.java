@@ -124,6 +124,7 @@ public final class Scheduler {
         Task task = running;
         task.spinning.blocks();
         task.slice.reset();
+        task.polling.reset();
         task.ready = ready;
         task.interruptible = interruptible;
         task.interrupted = Thread.interrupted();

@@ -11,6 +11,7 @@ final class Task {
     final List<Object> monitors = new ArrayList<>();
     final Spinning spinning = new Spinning();
     final TimeSlice slice = new TimeSlice();
+    final Polling polling = new Polling();
 
     /** The number of the call that it works for. */
     long purpose;
