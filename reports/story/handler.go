@@ -42,6 +42,10 @@ func (w wording) ofHandler() string {
 	e, at := w.Clause.Event, site(Source(w.Clause.Source))
 	switch w.Fact {
 	case cause.SharedLock:
+		if w.To != 0 {
+			return w.say("%s began the work at %s%s; at %s the server had %s from %s", w.thread(), e.Time, at, w.To, w.Value,
+				w.Other)
+		}
 		return w.say("%s began the work at %s%s, when the server had %s from %s", w.thread(), e.Time, at, w.Value, w.Other)
 	case cause.DataRead, cause.DataWrite:
 		did := map[cause.Fact]string{cause.DataRead: "read", cause.DataWrite: "wrote"}[w.Fact]

@@ -42,5 +42,20 @@ func (d Defect) ShownBy(smaller *runner.Outcome, choice runner.Choice) Defect {
 	return d
 }
 
+// DescribedBy returns the defect with the line, the condition and the fix of one fully traced run of it. keepsLevel is
+// false if that run is milder; the severity then stays as it was. What an entry lists always does.
+func (d Defect) DescribedBy(run *runner.Outcome, choice runner.Choice) (_ Defect, keepsLevel bool) {
+	own := d
+	race := own.assess(run, choice.Violation)
+	if choice.Defect.Name == d.Name {
+		d.About, d.Source, d.Fix = choice.Defect.About, choice.Defect.Site(), own.Fix
+	}
+	if race != nil && d.Property != checker.LockCode {
+		d.Source, d.Fix = race.Stall.Line, own.Fix
+	}
+	d.Severity, keepsLevel = d.Severity.Restated(own.Severity)
+	return d, keepsLevel
+}
+
 // Waives reports whether a variant of a defect is below the level from which the row fails.
 func (row *Row) Waives(d Defect) bool { return d.Severity.Below(row.FailOn) }

@@ -37,6 +37,8 @@ type Shrink struct {
 	Events uint64
 	// Enough ends the search early: once it is closed no further run is tried.
 	Enough <-chan struct{}
+	// Keeps, if set, must accept each smaller run of a Wanted with a Defect. It is given that run with a full trace.
+	Keeps func(*runner.Outcome, runner.Choice) bool
 	// Progress is told after each run; it may be nil.
 	Progress func(ShrinkProgress)
 }
@@ -211,8 +213,8 @@ func (r *shrinking) sameDefect(c *candidate) bool {
 	if err != nil {
 		return false
 	}
-	_, shows := outcome.Find(r.named())
-	return shows
+	choice, shows := outcome.Find(r.named())
+	return shows && (r.Keeps == nil || r.Keeps(outcome, choice))
 }
 
 // named is what a fully traced run must show.

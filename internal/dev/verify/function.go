@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -77,7 +78,7 @@ var functionChecks = map[cause.Fact]func(claim) bool{
 	cause.SharedLock: func(c claim) bool {
 		call, _ := c.call(c.other)
 		return won(c.Event) && c.other.Client == c.Event.Node && (call == nil || call.CallID != c.Event.CallID) &&
-			c.valueAt(c.store, c.key, c.Event.Time).Data == change(c.other, c.key).After.Data
+			c.valueAt(c.store, c.key, cmp.Or(c.To, c.Event.Time)).Data == change(c.other, c.key).After.Data
 	},
 	cause.DataRead:  func(c claim) bool { return c.accessed(false) },
 	cause.DataWrite: func(c claim) bool { return c.accessed(true) },

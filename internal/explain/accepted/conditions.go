@@ -3,6 +3,7 @@ package accepted
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
@@ -96,6 +97,22 @@ func guestSharedSession(f facts) bool {
 		threads[e.Session] = e.Process
 	}
 	return false
+}
+
+// workedInBackground is true if the cause cites work that a call has left behind. It did not count as that call's.
+func workedInBackground(f facts) bool {
+	return slices.ContainsFunc(f.Clauses, func(c clause) bool {
+		return c.Event != nil && f.Log.Origins[c.Event.CallID] != 0
+	})
+}
+
+// lockNamedByStore is true if a lock key contains a value that a call has written to the store. It was not proved.
+func lockNamedByStore(f facts) bool {
+	const shortest = 4 // a shorter value, such as a count, is part of a key by chance
+	return slices.ContainsFunc(f.History.Events, func(e history.Event) bool {
+		hasValue := func(s ledger.Slot) bool { return f.IsLockKey(s.Key) && strings.Contains(s.Key, e.Value) }
+		return e.F == history.Access && e.Accepted && len(e.Value) >= shortest && slices.ContainsFunc(f.Slots, hasValue)
+	})
 }
 
 func failedExtend(f facts) bool {

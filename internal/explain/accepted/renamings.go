@@ -46,6 +46,11 @@ var renamings = [...][]renaming{
 
 		// These lasted until ca5355ba.
 		{"unknown stuck/leaked/abandoned stuck/retrying/livelock", "stuck/leaked/late-retry", always},
+
+		// These lasted until 51a622b8.
+		{"overlap/unlocked/refused", "overlap/unlocked/same-process", cites(cause.Replied)},
+		{"unknown overlap/unlocked/no-request overlap/unlocked/same-process", "overlap/*/*", workedInBackground},
+		{"unknown", "*/*/*", lockNamedByStore},
 	},
 	withSignatures: {
 		// Locks.

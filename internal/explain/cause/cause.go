@@ -113,6 +113,9 @@ func (d *Data) Explain(v checker.Violation) Cause {
 		}
 	}
 	c.Kind, c.Exact = d.subject.worded(c.Kind), a.exactSignature(c, blamed)
+	if c.Kind != nil && c.Kind.Name == "overlap/unlocked/refused" && blamed.Request.OnlyReads() {
+		c.Kind.About = "the work runs without the lock, after a read that found another's" // a read is never refused
+	}
 	c.Clauses = append(c.Clauses, a.vainAttempt(c.Clauses)...)
 	c.Clauses = append(c.Clauses, a.preemptions()...)
 	if race := ThreadRace(d.History, c.Clauses); race != nil && Abort(d.History) == nil {

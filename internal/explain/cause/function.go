@@ -76,9 +76,22 @@ func isCall(e *history.Event) bool { return e.CallID == e.Index }
 // callOf is the event by which the job or loop was called that an event belongs to.
 func (a *analysis) callOf(e *history.Event) *history.Event { return a.Event(e.CallID) }
 
+// onBehalf moves an event of work in the background to the call that left it behind, since the requests for its lock
+// are recorded as that call's. Other events stay as they are.
+func (a *analysis) onBehalf(e *history.Event) *history.Event {
+	origin := a.Event(a.Log.Origins[e.CallID])
+	if origin == nil {
+		return e
+	}
+	moved := *e
+	moved.Process, moved.CallID = origin.Process, origin.CallID
+	return &moved
+}
+
 // ownKeys lists the lock keys that a process had written before an event, each as it left it last. Those are left out
 // that it no longer had when its call began.
 func (a *analysis) ownKeys(before *history.Event) (own []*ledger.Version) {
+	before = a.onBehalf(before)
 	call := a.callOf(before)
 	for _, e := range a.Entries {
 		if !a.From(e, before.Process) || e.After >= before.Index {

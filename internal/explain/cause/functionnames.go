@@ -24,7 +24,8 @@ const (
 	Worked      Fact = "worked"       // the work began with Event
 	Outdated    Fact = "outdated"     // Request, the last of its call to name Value's key before the work, preceded Value
 	Refreshed   Fact = "refreshed"    // Request set the TTL of Value, whose data Other, of another machine, had written
-	SharedLock  Fact = "shared-lock"  // the work began with Event, and its machine had Value from Other, of another call
+	// The work began with Event, and its machine had Value from Other, of another call: then, or only at To if set.
+	SharedLock Fact = "shared-lock"
 
 	// An access to the key Member is Request, or else Event. Count is its Guard.
 	DataRead  Fact = "data-read"

@@ -50,7 +50,7 @@ func (a *analysis) workOverlap() []Clause {
 
 // wanted reports whether a call had, or had asked for, one of several locks when it began to work.
 func (a *analysis) wanted(place string, work *history.Event) bool {
-	a.focus = place
+	a.focus, work = place, a.onBehalf(work)
 	defer func() { a.focus = "" }()
 	return len(a.ownKeys(work)) > 0 ||
 		slices.ContainsFunc(a.sentBetween(work.Process, a.callOf(work).Time-1, work.Time), a.namesLock)
@@ -61,12 +61,13 @@ func (a *analysis) overlapUnder(place string, works ...*history.Event) []Clause 
 	a.focus, a.grants = place, nil
 	defer func() { a.focus = "" }()
 	for _, work := range works {
-		g := &ledger.Grant{Process: work.Process, Op: a.Op(work), Start: work.Time, End: a.v.To, Writes: a.ownKeys(work)}
+		by := a.onBehalf(work)
+		g := &ledger.Grant{Process: by.Process, Op: a.Op(work), Start: work.Time, End: a.v.To, Writes: a.ownKeys(work)}
 		// What an earlier attempt has given back is no part of the grant.
 		if rest := ledger.Filter(g.Writes, func(v *ledger.Version) bool { return !a.gaveBack(v, work) }); len(rest) > 0 {
 			g.Writes = rest
 		}
-		g.Last = ledger.Last(a.forLock(a.sentBetween(work.Process, a.callOf(work).Time-1, work.Time)))
+		g.Last = ledger.Last(a.forLock(a.sentBetween(by.Process, a.callOf(by).Time-1, work.Time)))
 		g.Latest, a.grants = g.Last, append(a.grants, g)
 	}
 	if clauses := a.sharedLock(works[0], works[1]); clauses != nil {
@@ -136,7 +137,7 @@ func (a *analysis) sharedLock(first, second *history.Event) []Clause {
 	if first.Node != second.Node || len(locks) != 1 || locks[0].Writer.After >= first.Index {
 		return nil
 	}
-	if locks[0].Writer.Process == second.Process { // the other call has overtaken the holder
+	if locks[0].Writer.Process == a.onBehalf(second).Process { // the other call has overtaken the holder
 		if len(a.ownKeys(first)) > 0 {
 			return nil
 		}
@@ -165,8 +166,8 @@ func (a *analysis) unlocked(work *history.Event) []Clause {
 	if began.Member = a.focus; slices.ContainsFunc(own, func(v *ledger.Version) bool { return a.stands(v, work) }) {
 		return nil
 	}
-	call := a.callOf(work)
-	sent := a.sentBetween(work.Process, call.Time-1, work.Time+1)
+	call := a.callOf(a.onBehalf(work))
+	sent := a.sentBetween(call.Process, call.Time-1, work.Time+1)
 	sent = ledger.Filter(sent, func(e *ledger.Entry) bool { return e.SentAfter < work.Index && !e.Uncached() })
 	if len(own) > 0 {
 		v := own[len(own)-1]
@@ -197,13 +198,34 @@ func (a *analysis) unlocked(work *history.Event) []Clause {
 	}
 	heard := cmp.Or(a.decisive(ledger.Filter(sent, a.namesLock), work), a.failureOf(call, work, sent))
 	switch {
-	case heard == nil && len(a.sentBetween(work.Process, call.Time-1, work.Time)) == 0:
+	case heard == nil && len(a.sentBetween(call.Process, call.Time-1, work.Time)) == 0:
 		return []Clause{{Fact: SentNothing, Event: work, From: call.Time, To: work.Time}, began}
 	case heard == nil:
 		return []Clause{began}
 	}
-	return slices.Concat([]Clause{a.replied(heard, work.Time)}, a.faultsOf(heard, work.Time),
-		a.met(heard), []Clause{began})
+	met := a.met(heard)
+	if shared := a.borrowed(heard, met, work); shared != nil {
+		return shared
+	}
+	return slices.Concat([]Clause{a.replied(heard, work.Time)}, a.faultsOf(heard, work.Time), met, []Clause{began})
+}
+
+// borrowed explains work whose call has only looked at a key of its own process, and so was refused nothing.
+func (a *analysis) borrowed(heard *ledger.Entry, met []Clause, work *history.Event) []Clause {
+	if met == nil || triesToWrite(heard, met[0].Value.Key) || met[0].Value.Writer.Client != work.Node {
+		return nil
+	}
+	key := met[0].Value
+	crash := a.Crash(key.Writer.Process, work.Time)
+	if crash != nil && crash.Time >= key.Writer.Sent {
+		return nil
+	}
+	c := a.entered(SharedLock, work)
+	c.Value, c.Other = key, key.Writer
+	if !a.stands(key, work) {
+		c.To = heard.Time
+	}
+	return []Clause{a.replied(heard, work.Time), c}
 }
 
 // failureOf is for a call whose requests for a known lock key say nothing. One can have failed before it was sent.

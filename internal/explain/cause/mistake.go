@@ -27,11 +27,17 @@ const (
 
 	NoRequest    Mistake = "no request"
 	IgnoredReply Mistake = "ignored reply"
+
+	// The last event before a loop stopped asking for the lock.
+	AfterError   Mistake = "after an error"
+	AfterRefusal Mistake = "after a refusal"
+	AfterExpiry  Mistake = "after an expiry"
+	AfterSuccess Mistake = "after a success"
 )
 
 var mistakes = []Mistake{
 	AfterRelease, DeletedByPeer, SharedToken, NotHeld, StillRenewed, WrongToken, FailedRelease, NoRelease, LateCleanup,
-	FailedRenewal, EarlyRelease, NoRequest, IgnoredReply,
+	FailedRenewal, EarlyRelease, NoRequest, IgnoredReply, AfterError, AfterRefusal, AfterExpiry, AfterSuccess,
 }
 
 func (m Mistake) suffix() string { return " [" + string(m) + "]" }

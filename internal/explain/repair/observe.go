@@ -57,7 +57,7 @@ func ofClause(f cause.Facts, c *cause.Clause) traits {
 	case cause.CallEnded:
 		return exitsWithError.when(c.Event.Error != "" && h.Loop != nil && h.Loop.Restarts == 0)
 	case cause.Worked:
-		return markerExpired.when(f.Has(cause.Expired))
+		return keyExpired.when(f.Has(cause.Expired))
 	}
 	return 0
 }

@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"cmp"
 	"regexp"
 	"strings"
 
@@ -13,8 +14,8 @@ type Program struct {
 	traits
 
 	language string
-	// raceFix replaces the fix that the name has.
-	raceFix string
+	// ownFix replaces the fix that the name has.
+	ownFix string
 }
 
 // traits is a set of things that are true of a program. observe.go finds those that a run shows.
@@ -72,7 +73,7 @@ const (
 	wrongUnit
 	relativeTTL
 	renewsTooLate
-	markerExpired
+	keyExpired
 	steppedDown
 	failedOver
 	sentWait
@@ -131,7 +132,8 @@ func Observed(f cause.Facts) Program {
 	for i := range f.Clauses {
 		p.traits |= ofClause(f, &f.Clauses[i])
 	}
-	p.raceFix = raceFix(f)
+	p.traits |= ofIdleLoops(f)
+	p.ownFix = cmp.Or(raceFix(f), connectionFix(f))
 	return p
 }
 

@@ -83,7 +83,7 @@ func (p Program) Fix(name string) string {
 			text += " " + s.text
 		}
 	}
-	return cmp.Or(p.raceFix, p.spell(text), NoFix)
+	return cmp.Or(p.ownFix, p.spell(text), NoFix)
 }
 
 // Usual is the fix for a name on one kind of server, without the facts of a run. It is "" if there is none.

@@ -85,6 +85,8 @@ func (r Run) isInconclusive(other Run) bool {
 	switch r.mistake() {
 	case cause.NoRelease, cause.FailedRelease, cause.EarlyRelease, cause.NoRequest:
 		return r.Needs.Compare(severity.FailedCall) > 0 && r.mistake() != other.mistake()
+	case cause.AfterSuccess: // the event that stopped the loop may have left no record
+		return r.mistake() != other.mistake()
 	case cause.AfterRelease: // the stop can reach a leader that has lost its lock already
 		return sameRequest(other, r)
 	default: // an EXPIRE goes wherever the write before it went

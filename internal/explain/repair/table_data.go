@@ -35,7 +35,7 @@ var dataRepairs = []Repair{
 	{
 		"period/repeated/not-marked",
 		[]step{
-			on(markerExpired, "Let the [key] that marks the period last until the period ends."),
+			on(keyExpired, "Let the [key] that marks the period last until the period ends."),
 			otherwise("Mark the period as done before the release, and check the mark under the lock; or keep the lock " +
 				"until the period ends."),
 		},

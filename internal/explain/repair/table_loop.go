@@ -2,6 +2,12 @@ package repair
 
 import "github.com/picklock-dev/picklock/internal/explain/cause"
 
+const (
+	acquireAfterRefusal = "Keep trying to acquire after an acquire or a renewal was refused."
+	acquireAfterExpiry  = "Acquire again after the lock has expired."
+	returnOnStop        = "Return only when the loop is stopped."
+)
+
 // loopRepairs are about leader loops.
 var loopRepairs = []Repair{
 	{
@@ -49,8 +55,12 @@ var loopRepairs = []Repair{
 	{
 		"leader/none/ended",
 		[]step{
-			otherwise("Catch errors inside the loop, step down, and try again after a pause. Return only when the loop " +
-				"is stopped."),
+			on(requestFailed, "Catch errors inside the loop, step down, and try again after a pause. "+returnOnStop).
+				fixes(cause.AfterError),
+			on(keyExpired, acquireAfterExpiry+" "+returnOnStop).fixes(cause.AfterExpiry),
+			on(wasRefused, acquireAfterRefusal+" "+returnOnStop).fixes(cause.AfterRefusal),
+			otherwise("Catch errors inside the loop, step down, and try again after a refusal or a release. " + returnOnStop).
+				fixes(cause.AfterSuccess),
 			also(ofLoop|exitsWithError, "If a supervisor restarts the process, declare {Restarts}."),
 		},
 		"One outage fails a request on every machine, and so ends all the loops.",
@@ -58,9 +68,11 @@ var loopRepairs = []Repair{
 	{
 		"leader/none/silent",
 		[]step{
-			on(waitEnded, keepAcquiring),
-			on(requestFailed, keepAcquiring+" "+limitTheWait),
-			otherwise("Keep trying to acquire after a refusal, an error or a lost lock."),
+			on(waitEnded, keepAcquiring).fixes(cause.AfterError),
+			on(requestFailed, keepAcquiring+" "+limitTheWait).fixes(cause.AfterError),
+			on(keyExpired, acquireAfterExpiry).fixes(cause.AfterExpiry),
+			on(wasRefused, acquireAfterRefusal).fixes(cause.AfterRefusal),
+			otherwise("Keep trying to acquire after a refusal, an error or a lost lock.").fixes(cause.AfterSuccess),
 		},
 		"A follower that has stopped asking cannot replace the leader.",
 	},

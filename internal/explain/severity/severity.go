@@ -163,3 +163,17 @@ func (s Severity) Eased(smaller Severity) Severity {
 	}
 	return s
 }
+
+// Restated describes a defect by another run of it, unless its level would fall. As in Eased, a worse effect is not
+// taken over.
+func (s Severity) Restated(run Severity) (_ Severity, keepsLevel bool) {
+	for _, own := range []Severity{run, run.OfRun()} {
+		if place(effects, own.Effect) < place(effects, s.Effect) {
+			own.Effect, own.Delay = s.Effect, s.Delay
+		}
+		if place(levels, own.Level()) <= place(levels, s.Level()) {
+			return own, true
+		}
+	}
+	return s, false
+}

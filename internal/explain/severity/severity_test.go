@@ -73,3 +73,23 @@ func TestEased(t *testing.T) {
 		}
 	}
 }
+
+func TestRestated(t *testing.T) {
+	seed := Severity{Effect: Duplicate, Needs: OneFault, Fault: "a lost request"}
+	outage := Severity{Effect: Duplicate, Needs: OneFault, Fault: "an outage"}
+	for name, test := range map[string]struct {
+		run, want  Severity
+		keepsLevel bool
+	}{
+		"another fault":  {outage, outage, true},
+		"a lower level":  {Severity{Effect: Duplicate, Needs: SevereFault}, seed, false},
+		"a worse effect": {Severity{Effect: WrongData, Needs: NoFault}, Severity{Effect: Duplicate, Needs: NoFault}, true},
+		"by another violation": {
+			Severity{Effect: Delayed, Needs: OneFault, Fault: "an outage", Beside: Duplicate}, outage, true,
+		},
+	} {
+		if got, kept := seed.Restated(test.run); got != test.want || kept != test.keepsLevel {
+			t.Errorf("%s: got %+v and %t, want %+v and %t", name, got, kept, test.want, test.keepsLevel)
+		}
+	}
+}

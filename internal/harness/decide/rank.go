@@ -19,8 +19,8 @@ func rank(all []Defect) {
 // Rank sorts the defects of a result again, after their levels have changed.
 func Rank(all []Defect) { rank(all) }
 
-// escalate gives a defect of one lock the worst effect of its runs, unless another defect already reports that. A run
-// has only one name, so a broken invariant could otherwise hide behind a lock that was kept too long.
+// escalate describes a defect of one lock by the run with the worst effect, unless another defect already reports that.
+// A run has only one name, so a broken invariant could otherwise hide behind a lock that was kept too long.
 func escalate(all []Defect) {
 	for i := range all {
 		d := &all[i]
@@ -30,7 +30,9 @@ func escalate(all []Defect) {
 				return (other.Shows() || x.row.FailOn == "") && other.Severity.Compare(whole) <= 0
 			})
 			if !reported && whole.Compare(d.Severity) < 0 && whole.Level() != d.Severity.Level() {
-				d.Severity = whole
+				seeds, needs := d.Seeds, d.Needs
+				d.Defect, d.Row = x.Defect, x.row
+				d.Severity, d.Seeds, d.Needs, d.Variants = whole, seeds, needs, nil
 			}
 		}
 	}
@@ -51,7 +53,7 @@ func group(all []Defect) {
 			continue
 		}
 		if d.Under, d.UnderPart = head.Name, head.Part; d.Severity.Compare(head.Severity) < 0 {
-			head.Severity = d.Severity
+			head.Severity, head.Own = d.Severity, cmp.Or(head.Own, head.Severity)
 		}
 	}
 }

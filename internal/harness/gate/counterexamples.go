@@ -10,6 +10,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
+	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
 // shrink finds a counterexample for each defect that needs a fix, and shrinks it. Those of strong warnings and of minor
@@ -82,9 +83,22 @@ func shrinkWithin(ctx context.Context, c *summary.Counterexample, limit time.Dur
 	// Shrinking keeps only the name, so it could turn a regression into the accepted bug.
 	if ctx.Err() == nil && c.Found.Outcome != nil && c.Found.Warning == "" && c.Status != decide.Regressed {
 		shrink := c.Found.Shrink()
-		shrink.Enough = ctx.Done()
+		shrink.Enough, shrink.Keeps = ctx.Done(), keepsLevel(c)
 		c.Shrunk, c.Err = shrink.Run(new(testing.T))
 	}
+}
+
+// keepsLevel keeps a run from being shrunk to a milder one than the summary reports. It is nil if the seed itself is
+// milder, as when its level comes from a rerun with fewer faults.
+func keepsLevel(c *summary.Counterexample) func(*runner.Outcome, runner.Choice) bool {
+	keeps := func(run *runner.Outcome, choice runner.Choice) bool {
+		_, kept := c.Described().DescribedBy(run, choice)
+		return kept
+	}
+	if !keeps(c.Found.Outcome, c.Found.Choice) {
+		return nil
+	}
+	return keeps
 }
 
 // save words the counterexamples and writes their directories. If all are written, they replace those seen first.

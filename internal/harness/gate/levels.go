@@ -8,15 +8,23 @@ import (
 	"github.com/picklock-dev/picklock/internal/harness/summary"
 )
 
-// rerank gives each defect what its shrunk counterexample needs, if that is less than any seed did, and then numbers
-// the counterexamples. Only defects that fail the gate are shrunk, so its conclusion stays.
+// rerank describes each defect by its counterexample, and then numbers those. A level rises only if a shrunk run needs
+// less than any seed did. Only defects that fail the gate are shrunk, so its conclusion stays.
 func rerank(defects []decide.Defect, all []summary.Counterexample) {
 	for i := range all {
 		c := &all[i]
-		if k := slices.IndexFunc(defects, c.Same); k >= 0 && c.Shrunk != nil {
-			defects[k].Defect = defects[k].ShownBy(c.Shrunk.Outcome, c.Shrunk.Choice)
-			c.Severity, c.Fix, c.Source = defects[k].Severity, defects[k].Fix, defects[k].Source
+		k := slices.IndexFunc(defects, c.Same)
+		if k < 0 || c.Found.Outcome == nil || c.Found.Warning != "" {
+			continue
 		}
+		run, choice := c.Found.Outcome, c.Found.Choice
+		if c.Shrunk != nil {
+			run, choice = c.Shrunk.Outcome, c.Shrunk.Choice
+		}
+		own := c.Described()
+		described, _ := own.DescribedBy(run, choice)
+		c.Describe(described)
+		defects[k] = c.Defect
 	}
 	decide.Rank(defects)
 	major := decide.Showing(defects)

@@ -70,6 +70,9 @@ func details(d decide.Defect, consequences []decide.Defect, verbose bool) (lines
 		if other.Source != "" && other.Source != d.Source {
 			line += " (" + other.Source + ")"
 		}
+		if other.Severity.Compare(d.Described().Severity) < 0 && other.Severity.Level() != d.Described().Severity.Level() {
+			line += ", which is " + rating(other)
+		}
 		if verbose {
 			line += ", " + bookkeeping(other)
 		}
@@ -88,7 +91,9 @@ func bookkeeping(d decide.Defect) string {
 	return text
 }
 
+// rating is that of the described seed.
 func rating(d decide.Defect) string {
+	d.Defect = d.Described()
 	if d.Severity.Level() == "" {
 		return ""
 	}
