@@ -76,6 +76,21 @@ func (r *reaper) ask(ctx context.Context) error {
 	return ctx.Err()
 }
 
+// punctually polls the clock for the last 5 ms before each duty.
+func (r *reaper) punctually(ctx context.Context) error {
+	for ctx.Err() == nil {
+		due := time.Now().Add(reaperTick)
+		if leads, _ := r.claim(ctx); leads {
+			_ = r.m.Duty(ctx)
+		}
+		time.Sleep(time.Until(due) - 5*time.Millisecond)
+		for early := true; early; {
+			early = time.Now().Before(due) || r.bug == "polls the clock for ever"
+		}
+	}
+	return ctx.Err()
+}
+
 // exitAtError leaves it to a supervisor to try again.
 func (r *reaper) exitAtError(ctx context.Context) error {
 	r.bug = "ends at an error"

@@ -13,7 +13,7 @@ import (
 // allRows joins the rows of all files.
 func allRows() []row {
 	return slices.Concat(
-		idiomRows, statementRows,
+		idiomRows, statementRows, backgroundRows,
 		formsRows, kindRows, operationRows, scenarioRows, conditionRows, defectsRows, trialRows, guestRows, guestJobRows,
 		names, rules, misleading, extremeRows, jobRows, jobMarginRows, stepRows, handlerRows, loopRows, reachRows,
 		callErrorRows, lockKeyRows, usedRows, faultlessRows,

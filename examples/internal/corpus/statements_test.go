@@ -50,6 +50,26 @@ var statementRows = []row{
 		blames: "pay",
 	},
 	{design: tightPoller, bug: "Job", scenario: keptWhenIdle, defect: "stuck/left/skipped", blames: "enrol"},
+	{
+		design: localGuest("python-remembered-hold", "python/remembered_hold.py", "Repaired"),
+		bug:    "Job", step: "winner/SET#2/thread-works", defect: "overlap/unlocked/same-process", blames: "run",
+	},
+	{
+		design: localGuest("python-dead-socket", "python/dead_socket.py", "Repaired"),
+		bug:    "Lock", defect: "errors/handle/failed-acquire", says: "connect again",
+		scenario: clients("lock, unlock, wait 100ms, repeat") + "heal: 1s\nuntil: 8s\n" +
+			faults("down redis for 20ms at 150ms"),
+	},
+	{
+		design: punctualJava, bug: "KeepsSocket", defect: "stuck/idle/no-request", blames: "Punctual.run",
+		scenario: clients("run 100ms, wait 5s, repeat") + "heal: 3s\nuntil: 60s\n" + faults("down redis for 20ms at 2s"),
+		says:     "connect again",
+	},
+	{
+		design: localGuest("python-generated-key", "python/generated_key.py", "Repaired"),
+		bug:    "Job", scenario: clients("run 4s", "wait 2500ms, run 500ms") + "until: 6s",
+		defect: "overlap/outlived/not-renewed", blames: "checkout",
+	},
 }
 
 var keptWhenIdle = clients("run 100ms, wait 100ms, run 100ms", "wait 6s, run 100ms, run 100ms, run 100ms") +
