@@ -2,6 +2,7 @@ package accepted
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -106,12 +107,18 @@ func workedInBackground(f facts) bool {
 	})
 }
 
-// lockNamedByStore is true if a lock key contains a value that a call has written to the store. It was not proved.
+// identifier matches a word that is too long to be part of a key by chance.
+var identifier = regexp.MustCompile(`\w{8,}`)
+
+// lockNamedByStore is true if a lock key contains an ID that a call has written to the store. It was not proved.
 func lockNamedByStore(f facts) bool {
-	const shortest = 4 // a shorter value, such as a count, is part of a key by chance
+	namesLock := func(id string) bool {
+		return slices.ContainsFunc(f.Slots, func(s ledger.Slot) bool {
+			return f.IsLockKey(s.Key) && strings.Contains(s.Key, id)
+		})
+	}
 	return slices.ContainsFunc(f.History.Events, func(e history.Event) bool {
-		hasValue := func(s ledger.Slot) bool { return f.IsLockKey(s.Key) && strings.Contains(s.Key, e.Value) }
-		return e.F == history.Access && e.Accepted && len(e.Value) >= shortest && slices.ContainsFunc(f.Slots, hasValue)
+		return e.F == history.Access && e.Accepted && slices.ContainsFunc(identifier.FindAllString(e.Value, -1), namesLock)
 	})
 }
 
