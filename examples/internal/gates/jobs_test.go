@@ -113,6 +113,40 @@ func TestPeriodicJobAndLeaderBaseline(t *testing.T) {
 	}
 }
 
+// TestCorrectedDefects runs gates that passed with 51a622b8, whose defects have since got other names or signatures.
+func TestCorrectedDefects(t *testing.T) {
+	directory, command := unpack(t, "51a622b8")
+	python := installRedisPy(t, directory)
+	for _, file := range []string{"remembered_hold.py", "generated_key.py", "two_exits.js", "refresh_behind.js"} {
+		t.Run(file, func(t *testing.T) {
+			baseline := strings.TrimSuffix(file, filepath.Ext(file)) + ".yaml"
+			run(t, directory, command, append(gateOf(file, python), "--baseline", baseline)...)
+		})
+	}
+}
+
+// TestLongestLeases runs correct programs with the longest leases allowed. The length alone must reach no limit.
+func TestLongestLeases(t *testing.T) {
+	directory, command := unpack(t, "51a622b8")
+	python := installRedisPy(t, directory)
+	for _, file := range []string{"weekly.py", "weekly.js"} {
+		t.Run(file, func(t *testing.T) { run(t, directory, command, gateOf(file, python)...) })
+	}
+	t.Run("hour_lock.py", func(t *testing.T) { // its whole suite takes minutes
+		scenarios := []string{"replica-partition", "server-failover", "server-away", "crash"}
+		run(t, directory, command, append(gateOf("hour_lock.py", python), scenarios...)...)
+	})
+}
+
+// gateOf is the arguments that run the default suite on a file in Python or Node.
+func gateOf(file, python string) []string {
+	arguments := []string{"run", "--shrink-budget", "0s", "--in", file}
+	if filepath.Ext(file) == ".py" {
+		arguments = append(arguments, "--runtime", python)
+	}
+	return arguments
+}
+
 // installRedisPy returns a Python with the redis-py that the gates were recorded with.
 func installRedisPy(t *testing.T, directory string) string {
 	t.Helper()
