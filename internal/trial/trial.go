@@ -36,8 +36,7 @@ type Result struct {
 	Faults, Events int
 	// Steps counts the events of the simulator, of which a trace has several lines each.
 	Steps uint64
-	// Oversleep is that of the setup that gave this result, and Overslept says that it made a waiter late.
-	Oversleep runner.Oversleep
+	// Overslept says that a waiter was late.
 	Overslept bool `json:",omitempty"`
 
 	Moments         []moment.Moment `json:",omitempty"`
@@ -59,7 +58,7 @@ func Read(setup *runner.Setup, o *runner.Outcome, stage int) *Result {
 	h := o.Timeline.History
 	report := Check(setup, o)
 	r := &Result{
-		LongestOverlap: report.LongestOverlap, Events: len(h.Events), Oversleep: setup.Oversleep, Moments: o.Moments,
+		LongestOverlap: report.LongestOverlap, Events: len(h.Events), Moments: o.Moments,
 		AwaitedReplicas: o.AwaitedReplicas, FixedLease: o.FixedLease, Failure: failure(h), Cost: costOf(h, &report),
 		TTL: o.TTL, Steps: o.Events, Overslept: o.Oversleep.After > 0, NotLinearizable: report.Linearizability().Violation != nil,
 	}

@@ -109,7 +109,10 @@ func (t *table) reproduce(c *cell, r result, latest *rerun) (reproduced, error) 
 		s.About = fmt.Sprintf("The case %s/%s.", c.fault, w.Name)
 		s.AsFile()
 		setup := t.setup(c.lock, &s, w.seed)
-		setup.Trace, setup.Oversleep = sim.Full, w.Oversleep
+		setup.Trace = sim.Full
+		if !w.Overslept { // or a waiter might do so after the workload, and the counterexample would say that it was late
+			setup.Oversleep = runner.Oversleep{}
+		}
 		if latest.of != w.Result || i > 0 {
 			outcome, err := runner.Finish(new(testing.T), setup)
 			if err != nil {

@@ -21,6 +21,7 @@ var beyondTheTable = map[string][]string{
 		"refused-unlock-keeps-hold", "string-order", "foreign-nodes-counted", "requested-timeout", "counter-trusted",
 		"delete-by-name",
 	},
+	"needs two faults at once": {"grace-halved"},
 	"only delays clients, or changes their order": {
 		"no-cleanup-after-unknown", "record-without-ttl", "renewal-not-retried", "queue-ignored", "own-grant-refused",
 		"no-cleanup", "no-tombstone", "no-cutoff", "handoff-lasts-lease", "subscribe-late", "publish-before-delete",
