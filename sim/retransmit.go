@@ -14,7 +14,7 @@ const (
 	orphanLimit = 105 * time.Second
 )
 
-// awaitRetransmission delays what a cut has held back until the sender's next retransmission. The oldest message of a connection
+// awaitRetransmission delays what a cut has held back until its sender tries again. The oldest message of a connection
 // sets the timer, and the others queue behind it. So a new connection can overtake an old one, even a closed one.
 func awaitRetransmission(held []*Message) {
 	var timed []*end
