@@ -54,6 +54,14 @@ go_test() {
 	! grep -F '[no tests to run]' "$log" >/dev/null
 }
 
+# is_shown FILE IMAGE: a figure must be the one that the manual shows.
+is_shown() {
+	cmp "$1" "docs/images/$2" || {
+		echo "$2 has changed; if that is meant, run .ci/regenerate compare" >&2
+		return 1
+	}
+}
+
 # lint_module DIRECTORY: in the modules beside the main one, only code that is newer than their check is linted.
 lint_module() {
 	local linter config=$PWD/.ci/modules.yml

@@ -42,8 +42,8 @@ func (v verdicts) linearizability() (checker.Result, string) {
 	switch {
 	case v.Violation != nil:
 		grant := v.Violation.Events[len(v.Violation.Events)-1]
-		return checker.Violated, fmt.Sprintf("Linearizability is violated: no lock with a lease of %s can have given the "+
-			"grants up to that of %s at %s.", lease, visible.Line(grant.Node), quantity.Seconds(grant.Time))
+		return checker.Violated, fmt.Sprintf("Linearizability is violated: no lock with a lease of %s gives the grants "+
+			"up to %s's at %s.", lease, visible.Line(grant.Node), quantity.Seconds(grant.Time))
 	case v.Checked:
 		return checker.Holds, fmt.Sprintf("The grants are linearizable, since a lease of %s can have run out. This check "+
 			"ignores renewals.", lease)
