@@ -50,10 +50,9 @@ func execute(ctx context.Context, args []string, std streams) (code int) {
 
 func newRoot(std streams) *cobra.Command {
 	root := &cobra.Command{
-		Use:     cli.ProgramName(),
-		Version: version(),
-		Long: "Picklock checks distributed locks for mutual exclusion and linearizability.\n" +
-			"Try picklock compare --impl published, or COMMAND --help.",
+		Use:           cli.ProgramName(),
+		Version:       version(),
+		Long:          "Picklock checks locks for mutual exclusion and linearizability. Try compare.",
 		Args:          cobra.ArbitraryArgs,
 		SilenceErrors: true,
 		SilenceUsage:  true,

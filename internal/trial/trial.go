@@ -60,7 +60,8 @@ func Read(setup *runner.Setup, o *runner.Outcome, stage int) *Result {
 	r := &Result{
 		LongestOverlap: report.LongestOverlap, Events: len(h.Events), Moments: o.Moments,
 		AwaitedReplicas: o.AwaitedReplicas, FixedLease: o.FixedLease, Failure: failure(h), Cost: costOf(h, &report),
-		TTL: o.TTL, Steps: o.Events, Overslept: o.Oversleep.After > 0, NotLinearizable: report.Linearizability().Violation != nil,
+		TTL: o.TTL, Steps: o.Events, Overslept: o.Oversleep.After > 0,
+		NotLinearizable: report.Linearizability().Violation != nil,
 	}
 	for _, a := range report.Anomalies {
 		r.Anomalies = append(r.Anomalies, a.Kind)

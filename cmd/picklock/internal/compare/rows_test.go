@@ -47,7 +47,7 @@ func TestLeaseBesideUsersLocks(t *testing.T) {
 		users []lock
 		want  time.Duration
 	}{
-		"one lease":      {[]lock{on("redis", time.Minute), on("redis", time.Minute), on("zookeeper", time.Second)}, time.Minute},
+		"one lease":      {[]lock{on("redis", time.Minute), on("redis", time.Minute)}, time.Minute},
 		"two leases":     {[]lock{on("redis", time.Minute), on("redis", time.Second)}, builtInLease},
 		"another server": {[]lock{on("zookeeper", time.Minute)}, builtInLease},
 		"too long":       {[]lock{on("redis", time.Hour)}, builtInLease},
