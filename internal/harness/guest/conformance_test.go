@@ -153,6 +153,7 @@ var conformanceCases = []struct{ key, program, fault, want string }{
 	{"defect", "lock", "", `abort info .* panic (?s:.*)` + ownLine},
 	{"background", "lock, wait 1s", "", `0.1s abort info .* panic (?s:.*)` + ownLine},
 	{"exit", "lock", "", `abort info .* exit .*3(?s:.*)` + ownLine},
+	{"poll", "lock", "", `abort info .* spin-loop .*polled the clock(?s:.*)` + ownLine},
 	{"tls", "lock", "", `unsupported .*TLS is not simulated.* \(` + ownLine},
 	{"subprocess", "lock", "", `unsupported .*a subprocess.* is not simulated \(` + ownLine},
 	{"stubborn", "lock", "restart c1 at 100ms", `^began\nbegan\n--`},

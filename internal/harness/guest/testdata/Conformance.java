@@ -177,9 +177,14 @@ public class Conformance implements picklock.Lock {
             case "socket" -> new Socket().connect(listener());
             case "http" -> URI.create("http://127.0.0.1:" + listener().getPort()).toURL().openStream();
             case "native" -> SelectorProvider.provider().openDatagramChannel().connect(listener());
-            default -> {
+            case "poll" -> {
                 while (true) {
                     System.nanoTime();
+                }
+            }
+            default -> {
+                while (true) {
+                    Math.sqrt(2);
                 }
             }
         }

@@ -84,8 +84,11 @@ const cases = {
   socket: (m, call, port) => new net.Socket().connect(port, '127.0.0.1'),
   http: (m, call, port) => fetch(`http://127.0.0.1:${port}`),
   native: (m, call, port) => http.get({ host: '127.0.0.1', port }),
-  spin() {
+  poll() {
     for (;;) Date.now();
+  },
+  spin() {
+    for (;;) Math.sqrt(2);
   },
 };
 

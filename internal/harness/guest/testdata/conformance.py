@@ -161,9 +161,14 @@ def case_native(m, call, port):
     _socket.socket().connect(("127.0.0.1", int(port)))
 
 
-def case_spin(m, call):
+def case_poll(m, call):
     while True:
         time.time()
+
+
+def case_spin(m, call):
+    while True:
+        abs(2)
 
 
 class Lock:
