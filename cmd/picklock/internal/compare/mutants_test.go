@@ -34,7 +34,7 @@ var beyondTheTable = map[string][]string{
 
 // missedMutants are those that the manual names.
 var missedMutants = []string{
-	"redis/locker!renewal-without-compare", "redis/locker!no-drift-allowance", "redis/locker!stale-handoff",
+	"redis/locker!renewal-without-compare", "redis/locker!no-drift-allowance",
 	"zk/fair-repaired!stale-search", "zk/locker!stale-search",
 }
 
