@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -36,8 +37,11 @@ func storyOf(outcome *runner.Outcome, a anomaly.Anomaly) story.Story {
 				excused := v.ExcusedOverlaps[i]
 				choice.Violation = excused.Overlap
 				cause = excused.Limitation.Text
-				if excused.Limitation.Name == "no-loss-signal" {
+				switch excused.Limitation.Name {
+				case "no-loss-signal":
 					cause = uninformedHolder(outcome.Timeline.History, a)
+				case "stale-session":
+					cause = cmp.Or(earlierSession(outcome.Evidence, a), cause)
 				}
 			}
 		}
