@@ -13,13 +13,29 @@ func (e *end) receive(p []byte) {
 		return
 	}
 	if len(e.unread) == 0 {
-		w.At(w.Now()+coalescing, func() {
-			if !e.node.defers(event{action: e.flushUnread}) {
-				e.flushUnread()
-			}
-		})
+		e.scheduleRead()
 	}
 	e.unread = append(e.unread, p...)
+}
+
+// scheduleRead wakes the reader a little later. That changes nothing that a waiter could notice. It still counts as a
+// change within punctualSpan, so that short runs keep their traces.
+func (e *end) scheduleRead() {
+	w := e.node.world
+	read := func() {
+		if !e.node.defers(event{action: e.flushUnread}) {
+			e.flushUnread()
+		}
+	}
+	if !w.config.SkipIdleRounds || w.Now() < punctualSpan {
+		w.At(w.Now()+coalescing, read)
+		return
+	}
+	w.skippedRounds = true
+	w.Observe(w.Now()+coalescing, func() {
+		e.node.waiter.repliedAt = w.now.Load()
+		read()
+	})
 }
 
 // flushUnread hands over the bytes that have been collected for one read.

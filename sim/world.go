@@ -49,7 +49,8 @@ type Config struct {
 	// BackOff has each connection resend what a cut has held back when its own retransmission timer fires. Otherwise
 	// everything goes on at the end of the cut.
 	BackOff bool
-	// SkipIdleRounds lets each Routine leave out rounds without an effect. That changes the hash of a long run.
+	// SkipIdleRounds lets each Routine leave out rounds without an effect, and lets waiters oversleep although their
+	// reads are coalesced. That changes the hash of a long run.
 	SkipIdleRounds bool
 	// LongestPoll is how long code under test may poll its clock before that counts as a spin loop. If it is 0, reading a
 	// clock never lets time pass.

@@ -55,6 +55,9 @@ func newCase(setup Setup) (*testCase, error) {
 	c.seed, c.setup.Seed = setup.Seed, cmp.Or(uint64(concrete.FixedSeed), setup.Seed)
 	c.setup.Transport = cmp.Or(c.policy.transport, setup.Transport)
 	c.setup.Oversleep.Brief = setup.Oversleep.Brief && c.mayBeBrief()
+	if timesLock(concrete) {
+		c.setup.Oversleep = setup.Oversleep.Sparing()
+	}
 	if setup.WorkloadOnly {
 		c.policy.learn, c.policy.afterwards = learnNothing, endThere
 	}

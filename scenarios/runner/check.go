@@ -55,8 +55,8 @@ func (c *testCase) warn(rec *recording) {
 	seen := &warning.Recording{
 		History: rec.history, Scenario: c.scenario, Requests: rec.requests,
 		Observed: c.footprint.Observed, Growth: rec.growth, Inspected: c.inspected(), LateSignal: rec.lateSignal,
-		Candidates: c.footprint.locks.Candidates, Leftovers: rec.leftovers, Overslept: rec.oversleptAt >= 0,
-		BlockedLoop: rec.blockedLoop,
+		Candidates: c.footprint.locks.Candidates, Leftovers: rec.leftovers, BlockedLoop: rec.blockedLoop,
+		Overslept: rec.oversleptAt >= 0 && !timesLock(c.scenario),
 	}
 	rec.warnings = warning.Find(seen)
 	if checker.Overall(rec.outcome.Verdicts) == checker.Violated {

@@ -99,12 +99,15 @@ func (r *run) beginOversleep() {
 	}
 }
 
-// mayOversleep leaves out the scenarios that look at a lock's requests or measure it, which need all attempts.
+// mayOversleep leaves out the scenarios that measure a lock, which need all attempts.
 func (c *testCase) mayOversleep() bool {
 	s, o := c.scenario, c.setup.Oversleep
-	return o.After > 0 && c.policy.opaque && (s.Warning == "" || plan.OnlyWarns(s)) && s.Grants == 0 &&
-		(s.Server == scenarios.RedisMachine || o.Anywhere)
+	return o.After > 0 && c.policy.opaque && s.Grants == 0 && (s.Server == scenarios.RedisMachine || o.Anywhere)
 }
+
+// timesLock reports whether a scenario is written for a warning about a lock's timing. Its waiters oversleep only
+// sparingly, so that a long lease stays affordable and a short one is timed exactly.
+func timesLock(s *scenarios.Scenario) bool { return s.Warning != "" && !plan.OnlyWarns(s) }
 
 // oversleep changes how waiters oversleep.
 func (r *run) oversleep(o Oversleep, oneWaiter bool) {

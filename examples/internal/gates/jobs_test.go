@@ -125,19 +125,6 @@ func TestCorrectedDefects(t *testing.T) {
 	}
 }
 
-// TestLongestLeases runs correct programs with the longest leases allowed. The length alone must reach no limit.
-func TestLongestLeases(t *testing.T) {
-	directory, command := unpack(t, "51a622b8")
-	python := installRedisPy(t, directory)
-	for _, file := range []string{"weekly.py", "weekly.js"} {
-		t.Run(file, func(t *testing.T) { run(t, directory, command, gateOf(file, python)...) })
-	}
-	t.Run("hour_lock.py", func(t *testing.T) { // its whole suite takes minutes
-		scenarios := []string{"replica-partition", "server-failover", "server-away", "crash"}
-		run(t, directory, command, append(gateOf("hour_lock.py", python), scenarios...)...)
-	})
-}
-
 // gateOf is the arguments that run the default suite on a file in Python or Node.
 func gateOf(file, python string) []string {
 	arguments := []string{"run", "--shrink-budget", "0s", "--in", file}

@@ -31,7 +31,7 @@ type Recording struct {
 	Candidates []string
 	// Leftovers are what the audit after the run has found.
 	Leftovers []Leftover
-	// Overslept says that a waiter of the workload was made late.
+	// Overslept says that a waiter of the workload was made late, other than sparingly in a warning's own scenario.
 	Overslept bool
 	// BlockedLoop is nil unless a guest's event loop was blocked.
 	BlockedLoop *sim.BlockedLoop

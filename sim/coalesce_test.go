@@ -1,0 +1,54 @@
+package sim
+
+import (
+	"testing"
+	"time"
+)
+
+// coalescedPolls has a waiter poll over the wire for an hour, and counts its attempts before and after punctualSpan.
+func coalescedPolls(t *testing.T, skipIdleRounds bool) (early, late int, result Result) {
+	t.Helper()
+	sent := func(point Point, m *Message) {
+		if point != PointSend {
+			return
+		}
+		m.From().Attempted()
+		if m.From().world.Now() < punctualSpan {
+			early++
+		} else {
+			late++
+		}
+	}
+	result = Run(t, steady(Config{CoalesceReads: true, SkipIdleRounds: skipIdleRounds, Taps: []Tap{sent}}), func(w *World) {
+		w.NewNode(NodeConfig{Name: "server", Service: &echo{}})
+		waiter := w.NewNode(NodeConfig{Name: "c1"})
+		w.SetOversleep(&Oversleep{
+			After: 2, Step: 10 * time.Minute, MayBeLate: func(*Node, any) bool { return true },
+			Expiry: func(time.Duration) (time.Duration, bool) { return 0, false },
+		})
+		waiter.SetWaiting(1)
+		p := waiter.Process()
+		p.Go("waiter", func() {
+			c, err := p.Dial(p.Context(), "tcp", "server:1")
+			for err == nil && p.Context().Err() == nil {
+				_, _ = c.Write([]byte("try")) // the read reports a failure
+				_, err = c.Read(make([]byte, 16))
+				p.LibraryClock().Sleep(time.Second)
+			}
+		})
+		w.RunUntil(time.Hour, nil)
+	})
+	clean(t, result)
+	return early, late, result
+}
+
+func TestCoalescedReadsLetAWaiterOversleep(t *testing.T) {
+	allEarly, allLate, punctual := coalescedPolls(t, false)
+	early, late, skipping := coalescedPolls(t, true)
+	if allLate < 3000 || punctual.SkippedRounds {
+		t.Errorf("a saved run of an earlier release makes %d late attempts; skipped: %t", allLate, punctual.SkippedRounds)
+	}
+	if early != allEarly || late > 20 || !skipping.SkippedRounds {
+		t.Errorf("%d early attempts of %d, and %d late ones; skipped: %t", early, allEarly, late, skipping.SkippedRounds)
+	}
+}
