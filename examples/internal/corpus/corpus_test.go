@@ -47,7 +47,11 @@ func testRows(t *testing.T, chosen func(row) bool) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		res, err := play(l, setup, sim.Full)
+		trace := sim.Full
+		if r.race { // as in a gate; a full trace orders more accesses, and so hides some races
+			trace = sim.HashOnly
+		}
+		res, err := play(l, setup, trace)
 		if err != nil {
 			t.Fatal(err)
 		}

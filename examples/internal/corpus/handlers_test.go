@@ -60,6 +60,11 @@ var handlerRows = []row{
 		scenario: clients("wait 2s"),
 		defect:   "overlap/unlocked/same-process", blames: "timerJob.func1.1.1",
 	},
+	{
+		// The two writes are at different simulated times.
+		design: sharedMap, bug: "unguarded", step: "pay/winner/SET/thread-works as pay A-2",
+		defect: "code/failed/data-race", race: true,
+	},
 
 	// Inputs and entry points.
 	{design: orderHandler, step: "pay/winner/work/rival-works as pay A-2"},
