@@ -4,15 +4,17 @@ import (
 	"bytes"
 	"encoding/csv"
 	"io"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 	"github.com/spf13/cobra"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
@@ -52,20 +54,36 @@ func TestPlottedRates(t *testing.T) {
 				t.Errorf("%s lacks %q: %s", e.scenario, mark, caption)
 			}
 		}
-		rates := plottedRates(t, drawn[i])
-		if want := len(plottedLocks) * len(sweep.Variations[0]); len(rates) != want {
-			t.Errorf("%s has %d points, want %d", e.scenario, len(rates), want)
-		}
+		want := map[string]float64{}
 		for _, entrant := range sweep.Entrants {
 			for _, clients := range sweep.Variations[0] {
 				setup := runner.Setup{Scenario: entrant.Scenario, Implementation: entrant.Implementation}
 				point := entrant.Implementation + " " + clients.Value
-				if want := recountPoint(t, e, setup, clients); !(math.Abs(rates[point]-want) < 1e-5) {
-					t.Errorf("%s: %s is drawn at %f grants per second, want %f", e.scenario, point, rates[point], want)
+				working, stuck := recountPoint(t, e, setup, clients)
+				if working != nil && stuck != nil {
+					want[point], want[point+apart] = mean(working), mean(stuck)
+				} else {
+					want[point] = mean(slices.Concat(working, stuck))
 				}
 			}
 		}
+		if points := len(plottedLocks) * len(sweep.Variations[0]); len(want) < points {
+			t.Errorf("%s has %d points, want %d", e.scenario, len(want), points)
+		}
+		if diff := cmp.Diff(want, plottedRates(t, drawn[i]), cmpopts.EquateApprox(0, 1e-5)); diff != "" {
+			t.Errorf("%s: grants per second (-recounted +drawn):\n%s", e.scenario, diff)
+		}
 	}
+}
+
+// apart ends the name of a point that has the stuck runs, if others were not stuck.
+const apart = " stuck"
+
+func mean(values []float64) (mean float64) {
+	for _, v := range values {
+		mean += v / float64(len(values))
+	}
+	return mean
 }
 
 // plottedRates returns the points of a figure, by lock and number of clients.
@@ -81,7 +99,11 @@ func plottedRates(t *testing.T, p plot) map[string]float64 {
 	}
 	rates := map[string]float64{}
 	for _, row := range rows[1:] {
-		rates[row[0]+" "+row[1]], err = strconv.ParseFloat(row[slices.Index(rows[0], "grants_per_s")], 64)
+		point := row[0] + " " + row[1]
+		if strings.HasSuffix(row[slices.Index(rows[0], "figure")], "stuck") {
+			point += apart
+		}
+		rates[point], err = strconv.ParseFloat(row[slices.Index(rows[0], "grants_per_s")], 64)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -89,7 +111,10 @@ func plottedRates(t *testing.T, p plot) map[string]float64 {
 	return rates
 }
 
-func recountPoint(t *testing.T, e experiment, setup runner.Setup, clients scenarios.Variation) (mean float64) {
+// recountPoint returns the rate of each run.
+func recountPoint(
+	t *testing.T, e experiment, setup runner.Setup, clients scenarios.Variation,
+) (working, stuck []float64) {
 	t.Helper()
 	entry, err := setup.Locks.Lookup(setup.Implementation)
 	if err != nil {
@@ -104,13 +129,20 @@ func recountPoint(t *testing.T, e experiment, setup runner.Setup, clients scenar
 	}
 	for seed := range scenarios.SeedsUpTo(plotSeeds).All() {
 		setup.Scenario, setup.Seed = varied, seed
-		mean += recountRate(measuredEvents(t, setup), e.grants > 0) / plotSeeds
+		outcome := measuredRun(t, setup)
+		rate := recountRate(outcome.Timeline.Events, e.grants > 0)
+		_, violated := outcome.Find(runner.Wanted{Property: checker.Liveness})
+		if violated || outcome.Cut == measure.CutByStall {
+			stuck = append(stuck, rate)
+		} else {
+			working = append(working, rate)
+		}
 	}
-	return mean
+	return working, stuck
 }
 
-// measuredEvents makes the run that a sweep measures: a steady state is doubled until it obeys Little's law.
-func measuredEvents(t *testing.T, setup runner.Setup) []history.Event {
+// measuredRun makes the run that a sweep measures: a steady state is doubled until it obeys Little's law.
+func measuredRun(t *testing.T, setup runner.Setup) *runner.Outcome {
 	t.Helper()
 	for doublings := 0; ; doublings++ {
 		outcome, err := runner.Run(t, setup)
@@ -122,7 +154,7 @@ func measuredEvents(t *testing.T, setup runner.Setup) []history.Event {
 			t.Fatal(err)
 		}
 		if setup.Scenario.Grants == 0 || outcome.Cut != "" || doublings == 3 || run.SteadyState().Window.ObeysLittlesLaw() {
-			return outcome.Timeline.Events
+			return outcome
 		}
 		longer := *setup.Scenario
 		longer.Grants *= 2
