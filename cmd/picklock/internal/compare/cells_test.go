@@ -64,6 +64,7 @@ func TestCells(t *testing.T) {
 		{"redis/locker:replicas=1", "data-loss", "overlap"}, // the replica returns after a loss of power
 		{"redis/setnx-px", "long-work", "gives up"},
 		{"redis/setnx-px", "pause", "fenced"},
+		{"redis/locker:grace=on:replicas=1", "pause", "fenced"}, // its rival waits for two leases
 		{"redis/locker", "long-work", "ok"},
 		{"redis/getset-classic", "lost-request", "overlap stale"},
 		{"redis/getset-classic", "crash", "ok"}, // long work breaks it with or without a crash
