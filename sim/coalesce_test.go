@@ -19,7 +19,8 @@ func coalescedPolls(t *testing.T, skipIdleRounds bool) (early, late int, result 
 			late++
 		}
 	}
-	result = Run(t, steady(Config{CoalesceReads: true, SkipIdleRounds: skipIdleRounds, Taps: []Tap{sent}}), func(w *World) {
+	config := Config{CoalesceReads: true, SkipIdleRounds: skipIdleRounds, Taps: []Tap{sent}}
+	result = Run(t, steady(config), func(w *World) {
 		w.NewNode(NodeConfig{Name: "server", Service: &echo{}})
 		waiter := w.NewNode(NodeConfig{Name: "c1"})
 		w.SetOversleep(&Oversleep{
