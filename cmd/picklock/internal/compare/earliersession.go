@@ -18,14 +18,17 @@ func earlierSession(log *evidence.Log, a anomaly.Anomaly) string {
 	}
 	grant := a.Events[0]
 	var used int64 // the session of the holder's last request before the grant
+	former := map[int64]bool{}
 	for _, e := range log.Entries {
 		if e.Client != grant.Node || e.Time > a.From {
 			continue
 		}
 		if e.Kind == evidence.Executed && e.Session != 0 && e.Time <= grant.Time {
+			former[used] = true
 			used = e.Session
+			delete(former, used)
 		}
-		if e.Kind != evidence.Expired || e.Orphaned || e.Time <= grant.Time || used == 0 || e.Session == used {
+		if e.Kind != evidence.Expired || e.Orphaned || e.Time <= grant.Time || !former[e.Session] {
 			continue
 		}
 		removed := slices.IndexFunc(e.Changes, func(c evidence.Change) bool { return c.Before != nil && c.After == nil })

@@ -32,6 +32,7 @@ func TestEarlierSession(t *testing.T) {
 		"one session":           {[]evidence.Entry{request("c1", 1, 1), request("c2", 2, 4), expiry(1, 8, "/job/a")}, false},
 		"new during the hold":   {[]evidence.Entry{request("c1", 1, 1), request("c1", 2, 6), expiry(1, 8, "/job/a")}, false},
 		"gone before the grant": {[]evidence.Entry{request("c1", 2, 2), expiry(1, 3, "/job/a"), request("c1", 2, 4)}, false},
+		"a later session":       {[]evidence.Entry{request("c1", 1, 1), request("c1", 2, 6), expiry(2, 8, "/job/a")}, false},
 		"without a node":        {[]evidence.Entry{request("c1", 1, 1), request("c1", 2, 4), expiry(1, 8)}, false},
 		"after the overlap":     {[]evidence.Entry{request("c1", 1, 1), request("c1", 2, 4), expiry(1, 10, "/job/a")}, false},
 	} {
