@@ -106,7 +106,7 @@ func (c *testCase) mayOversleep() bool {
 }
 
 // timesLock reports whether a scenario is written for a warning about a lock's timing. Its waiters oversleep only
-// sparingly, so that a long lease stays affordable and a short one is timed exactly.
+// sparingly, which keeps a long lease affordable and leaves their first attempts on time.
 func timesLock(s *scenarios.Scenario) bool { return s.Warning != "" && !plan.OnlyWarns(s) }
 
 // oversleep changes how waiters oversleep.
