@@ -28,11 +28,16 @@ const troubledLease = 18 * time.Second
 // awaitRenewal fails the test unless a renewal that is sent from now on succeeds.
 func awaitRenewal(t *testing.T, holds ...impl.Hold) {
 	t.Helper()
-	beyond := time.Now().Add(backend.Validity(troubledLease))
+	now := time.Now()
 	for _, hold := range holds {
-		realserver.Await(t, "a renewal", func() bool { return hold.Deadline().After(beyond) || hold.Context().Err() != nil })
+		realserver.Await(t, "a renewal", func() bool { return renewedSince(hold, now) })
 		succeed(t, context.Cause(hold.Context()))
 	}
+}
+
+// renewedSince is also true of a hold that has ended, so that nobody waits for its renewal.
+func renewedSince(hold impl.Hold, since time.Time) bool {
+	return hold.Deadline().After(since.Add(backend.Validity(troubledLease))) || hold.Context().Err() != nil
 }
 
 func troubledHold(t *testing.T, client redis.UniversalClient, name string, options ...Option) impl.Hold {

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"io"
 	"net"
+	"os"
+	"strings"
 
 	"github.com/redis/go-redis/v9"
 )
@@ -25,7 +27,7 @@ type pooledClient interface {
 // the main pool has idle connections, and behind Sentinel a dial during an outage does harm; see mayDial.
 func runOnMainPool(ctx context.Context, client pipeliner, run func(redis.Pipeliner) error) error {
 	pooled, is := client.(pooledClient)
-	if !is || pooled.PoolStats().PipelineStats == nil {
+	if !is || pooled.PoolStats().PipelineStats == nil || !connCanDial(pooled.Options()) {
 		return run(client.Pipeline())
 	}
 	// A Conn never replaces a broken connection, so this loop makes the retries that the client would have made.
@@ -33,16 +35,26 @@ func runOnMainPool(ctx context.Context, client pipeliner, run func(redis.Pipelin
 		conn := pooled.Conn()
 		err := run(conn.Pipeline())
 		_ = conn.Close() // it only returns the connection to the pool
-		if retries <= 0 || ctx.Err() != nil || !brokeConnection(err) {
+		if retries <= 0 || ctx.Err() != nil || !needsNewConnection(err) {
 			return err
 		}
 	}
 }
 
-// brokeConnection reports whether an established connection has failed. A Conn retries failed dials by itself.
-func brokeConnection(err error) bool {
+// connCanDial reports whether a Conn can set up a new connection. Before go-redis 9.24, it panics if the client has
+// streaming credentials.
+func connCanDial(options *redis.Options) bool {
+	version := redis.Version()
+	isBefore924 := strings.HasPrefix(version, "9.22.") || strings.HasPrefix(version, "9.23.")
+	return options.StreamingCredentialsProvider == nil || !isBefore924
+}
+
+// needsNewConnection reports whether go-redis would drop the connection and retry on another one: it has failed, or
+// leads to a server that is no longer the primary. A Conn makes all other retries by itself, also of failed dials.
+func needsNewConnection(err error) bool {
 	if failure, is := errors.AsType[*net.OpError](err); is {
 		return failure.Op == "read" || failure.Op == "write"
 	}
-	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)
+	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, os.ErrDeadlineExceeded) ||
+		redis.IsReadOnlyError(err)
 }
