@@ -400,6 +400,10 @@ func (tl *Timeline) releaseCalled(c, id int, now instant) {
 func (tl *Timeline) releaseReturned(c, id int, now instant) {
 	o := &tl.operations[id]
 	h := tl.holdOf(c, o.lock, tl.numberOf(o))
+	if o.ineffective && o.before != 1 { // its call ended no claim
+		o.after = h.depth
+		return
+	}
 	tl.outlived(h, o, o.outcome() != history.Info, now)
 	h.unsure = o.outcome() == history.Info
 	h.disowned = o.outcome() == history.Fail && tl.Events[o.ret].Count > 0

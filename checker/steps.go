@@ -37,7 +37,10 @@ func (l *lapse) owners() []int32 {
 // says reports whether an operation constrains the lock object. Refusals do not where the lock was waited for until the
 // time ran out, or where the record on the server explains them.
 func (o *operation) says(explained bool) bool {
-	return !o.acquires() || o.outcome() != history.Fail || o.f() == history.TryAcquire && !o.timed && !explained
+	if !o.acquires() {
+		return !o.ineffective
+	}
+	return o.outcome() != history.Fail || o.f() == history.TryAcquire && !o.timed && !explained
 }
 
 // operation puts one operation. It is false for what constrains nothing.

@@ -29,6 +29,7 @@ type operation struct {
 	timed        bool // a try that was ready to wait
 	again        bool // a release of what the release before it, of unknown outcome, may have released already
 	lapsed       bool // an acquire inside a critical section whose hold has ended, which a lock may refuse
+	ineffective  bool // a release that failed inconclusively, and so left the lock unchanged
 
 	// The client's own view, see claims.go.
 	before int32 // levels held when it was called
@@ -62,6 +63,16 @@ func placeOf[W comparable](words []W, word W) uint8 {
 }
 
 func (o *operation) acquires() bool { return o.f() == history.Acquire || o.f() == history.TryAcquire }
+
+// failInconclusively keeps a failure from counting as a refusal by the lock.
+func (o *operation) failInconclusively() {
+	switch o.f() {
+	case history.TryAcquire:
+		o.word = placeOf(operationWords[:], history.Acquire) // which may fail for any reason
+	case history.Release:
+		o.result, o.ineffective = placeOf(outcomeWords[:], history.Info), true
+	}
+}
 
 // client is one process.
 type client struct {
@@ -340,6 +351,9 @@ func (tl *Timeline) clientEvent(i int, e *history.Event) {
 		tl.at[i] = int32(p.open)
 		o := &tl.operations[p.open]
 		o.ret, o.result = i, placeOf(outcomeWords[:], e.Type)
+		if e.Type == history.Fail && e.Inconclusive {
+			o.failInconclusively()
+		}
 		if e.Token != 0 {
 			o.token = e.Token
 		}

@@ -118,6 +118,9 @@ type Event struct {
 	Hold int `json:"hold,omitzero"`
 	// Answer is the result of a query.
 	Answer bool `json:"answer,omitzero"`
+	// Inconclusive says that a failed call, which had no effect, also says nothing about the state of the lock or the
+	// register. Its connection may have been refused, for example.
+	Inconclusive bool `json:"inconclusive,omitzero"`
 	// Lease is that of a successful acquire, where it is not the lease of the header. An invocation has it if the call
 	// asks for a lease of its own.
 	Lease time.Duration `json:"own_lease,omitzero"`

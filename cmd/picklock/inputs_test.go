@@ -284,14 +284,26 @@ func TestRealHistories(t *testing.T) {
 		t.Skip("PICKLOCK_HISTORIES does not name a directory with the histories in testdata/README.md")
 	}
 	for file, want := range map[string]string{
-		"knossos-etcd-mutex.edn": `563 operations.*holds +mutual-exclusion +132 ` +
-			`.*violated +linearizability.*release: 2 found`,
-		"atlasdb-lock.json": `1405 operations.* 4 locks.*holds +mutual-exclusion +54 `,
+		"knossos-etcd-mutex.edn": `563 operations.*holds +mutual-exclusion +132 .*violated +linearizability`,
+		"atlasdb-lock.json":      `1405 operations.* 4 locks.*holds +mutual-exclusion +54 `,
 	} {
 		var out strings.Builder
 		execute(t.Context(), []string{"check", filepath.Join(dir, file), "--model", "mutex"}, streams{out: &out, err: &out})
 		if !regexp.MustCompile("(?s)" + want).MatchString(out.String()) {
 			t.Errorf("%s: want %s in\n%s", file, want, &out)
+		}
+	}
+	for kind, violated := range map[string]bool{"good": false, "bad": true} {
+		files, _ := filepath.Glob(filepath.Join(dir, "knossos", kind, "*.edn"))
+		if len(files) == 0 {
+			t.Errorf("%s has no %s histories of Knossos", dir, kind)
+		}
+		for _, file := range files {
+			var out strings.Builder
+			code := execute(t.Context(), []string{"check", file}, streams{out: &out, err: &out})
+			if (code == cli.ExitViolation) != violated || code == cli.ExitUsage {
+				t.Errorf("exit code %d: %s", code, &out)
+			}
 		}
 	}
 }

@@ -11,6 +11,7 @@ const (
 	noLease    = "no lease is known: a hold lasts until it is released or reported lost"
 	noTimes    = "no times are known: events are shown a millisecond apart, in the order of the file"
 	ignoredKey = "line %d: the unknown key %.60q is ignored"
+	oneLock    = "all operations without a key are on one lock, named " + DefaultLock
 )
 
 // newRecording adds the assumptions that do not depend on the format.

@@ -7,9 +7,6 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
-// refresh is AtlasDB's renewal.
-const refresh = "refresh"
-
 // answered interprets a return in AtlasDB's lock test. Nearly all are ok, and the value has the outcome: a token or
 // nothing for lock and refresh, true or false for unlock. A client keeps one token per lock, so a new one ends the
 // previous hold.
@@ -43,17 +40,14 @@ func (m *importer) answered(e, call *entry) error {
 			e.Type, e.Error = history.Fail, "not held"
 		}
 		delete(m.held, hold)
-	case refresh:
+	case history.Extend:
 		if e.Value == "" {
 			e.Type, e.Error = history.Fail, "not held"
+			m.assume(failedRenewal)
+			delete(m.held, hold)
 		}
 	}
 	m.entries = append(m.entries, e)
-	if e.F == refresh && e.Type == history.Fail && m.held[hold] {
-		m.assume("a hold ends for its client when its refresh is refused")
-		m.entries = append(m.entries, m.lost(e))
-		delete(m.held, hold)
-	}
 	return nil
 }
 

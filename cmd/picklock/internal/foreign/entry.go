@@ -17,6 +17,7 @@ type entry struct {
 	value          *value   // as written; only while the entry is being added
 	unknown        []string // keys that mean nothing here
 	pair           bool     // the value is a pair
+	classified     bool     // the file says whether a failure is inconclusive
 }
 
 // newEntry reads the known fields of an operation. Test suites add others, which are ignored.
@@ -44,6 +45,10 @@ func newEntry(v *value, line int) (*entry, error) {
 	}
 	if seen["schema"] && !seen["process"] {
 		return nil, e.fault("this is the header of picklock's format, which needs one object per line and no array")
+	}
+	if seen["ClientId"] && !seen["process"] {
+		return nil, e.fault("this is a record of Porcupine, whose inputs and outputs only its own model can read: " +
+			"write each call and return with process, type, f and time, as in docs/guides/histories.md#porcupine")
 	}
 	for _, needed := range []string{"process", "type", "f"} {
 		if !seen[needed] {
@@ -77,16 +82,19 @@ func (e *entry) set(name string, v *value) (want string) {
 		e.indexed = v.kind != null
 	case "time":
 		e.timed = v.kind != null
+	case inconclusiveKey:
+		e.classified = v.kind == boolean
 	}
-	if field := eventField(&e.Event, name); field.IsValid() {
-		// A test suite may use the name of one of our newer fields for something else.
-		if want := readField(field, v); slices.Contains(baseColumns, name) {
-			return want
-		}
-	} else {
+	field := eventField(&e.Event, name)
+	if field.IsValid() {
+		want = readField(field, v)
+	}
+	// A test suite may use the name of one of our newer fields for something else.
+	if !field.IsValid() || want != "" && !slices.Contains(baseColumns, name) {
 		e.unknown = append(e.unknown, name)
+		return ""
 	}
-	return ""
+	return want
 }
 
 const (

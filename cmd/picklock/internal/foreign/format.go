@@ -46,6 +46,8 @@ type Recording struct {
 	Format  Format
 	Object  Object
 	Assumed []string
+	// AmbiguousValue is set if the calls have no keys, and values that may be names of locks. It shows two of them.
+	AmbiguousValue string
 }
 
 // sniffed is how many bytes decide the format.
@@ -69,7 +71,7 @@ func Read(r io.Reader, format Format) (recording *Recording, err error) {
 		if err != nil {
 			return nil, err
 		}
-		return newRecording(h, format, nil), nil
+		return readPicklock(h)
 	case JepsenLog:
 		err = readLog(in, imported.add)
 	default:
@@ -82,6 +84,27 @@ func Read(r io.Reader, format Format) (recording *Recording, err error) {
 		return nil, fmt.Errorf("%s history: %w", format, err)
 	}
 	return recording, nil
+}
+
+// readPicklock interprets what other tools write in picklock's format, and picklock itself does not.
+func readPicklock(h history.History) (*Recording, error) {
+	m, renewing := newImporter(Picklock), map[int]bool{}
+	for i := range h.Events {
+		e := &h.Events[i]
+		if e.ByClient() && e.F == history.Renew && (e.Type == history.Invoke || renewing[e.Process]) {
+			e.F, renewing[e.Process] = history.Extend, e.Type == history.Invoke
+			m.assume(fmt.Sprintf(renewal, history.Renew))
+		} else if e.F == cas && e.Type == history.Fail {
+			e.Inconclusive = true
+			m.assume(failedCAS)
+		}
+	}
+	if len(renewing) > 0 {
+		if err := h.Validate(); err != nil {
+			return nil, fmt.Errorf("history: %w", err)
+		}
+	}
+	return newRecording(h, Picklock, m.assumed), nil
 }
 
 // sniff detects the format without consuming input.

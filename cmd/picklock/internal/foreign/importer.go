@@ -31,6 +31,7 @@ type importer struct {
 	assumed []string
 	keys    []string // unknown ones that were noted
 	ignored []history.Ignored
+	values  valueUse
 }
 
 // tenure identifies a process's hold of a lock.
@@ -52,23 +53,38 @@ func (m *importer) assume(what string) {
 	}
 }
 
+// maxNoted bounds the unknown operations, and the unknown keys, that are listed one by one.
+const maxNoted = 20
+
 // ignore notes the first use of an unknown operation.
 func (m *importer) ignore(e *entry) {
-	const most = 20
-	if len(m.ignored) < most &&
-		!slices.ContainsFunc(m.ignored, func(i history.Ignored) bool { return i.Operation == e.F }) {
+	switch {
+	case slices.ContainsFunc(m.ignored, func(i history.Ignored) bool { return i.Operation == e.F }):
+	case len(m.ignored) < maxNoted:
 		m.ignored = append(m.ignored, history.Ignored{Line: e.line, Operation: e.F})
+	default:
+		m.assume("further unknown operations are not checked")
 	}
 }
 
 // ignoreKeys notes the first use of each unknown key, which may be a misspelled field.
 func (m *importer) ignoreKeys(e *entry) {
-	const most = 20
 	for _, key := range e.unknown {
-		if len(m.keys) < most && !slices.Contains(m.keys, key) && (m.format != AtlasDB || key != "query-params") {
-			m.keys = append(m.keys, key)
-			m.assume(fmt.Sprintf(ignoredKey, e.line, key))
+		if m.format != AtlasDB || key != "query-params" {
+			m.noteOnce(key, fmt.Sprintf(ignoredKey, e.line, key))
 		}
+	}
+}
+
+// noteOnce notes an assumption about a key or a value, unless it has one.
+func (m *importer) noteOnce(about, assumption string) {
+	switch {
+	case slices.Contains(m.keys, about):
+	case len(m.keys) < maxNoted:
+		m.keys = append(m.keys, about)
+		m.assume(assumption)
+	default:
+		m.assume("further unknown keys and values are ignored")
 	}
 }
 
@@ -98,6 +114,9 @@ func (m *importer) add(v *value, line int) error {
 	}
 	if err := m.ordered(e); err != nil {
 		return err
+	}
+	if e.Process >= 0 {
+		m.nameOperation(e)
 	}
 	switch {
 	case e.Process == history.ProcessFault:
@@ -159,8 +178,7 @@ func (m *importer) fault(e *entry) {
 // client adds a call or a return.
 func (m *importer) client(e *entry) error {
 	call := m.calls[e.Process]
-	f, known := history.Operation(e.F)
-	if !known && (f != refresh || m.format != AtlasDB) {
+	if !locks(e.F) && e.F != history.Write && e.F != history.Crash {
 		m.ignore(e)
 	}
 	if e.Type == history.Invoke {
@@ -168,7 +186,6 @@ func (m *importer) client(e *entry) error {
 			return e.fault("process %d calls %s while its %s of line %d has not returned", e.Process, e.F, call.F,
 				call.line)
 		}
-		e.F = f
 		m.calls[e.Process] = e
 		m.object(e)
 		if m.format == AtlasDB && e.Key == "" {
@@ -181,7 +198,7 @@ func (m *importer) client(e *entry) error {
 	case m.crashed[e.Process]: // a late return
 	case call == nil:
 		return e.fault("process %d returns %s without a call", e.Process, e.F)
-	case call.F != f:
+	case call.F != e.F:
 		return e.fault("process %d returns %s but called %s in line %d", e.Process, e.F, call.F, call.line)
 	case e.timed && e.Time < call.Time:
 		return e.fault("process %d returns %s at time %d, before the call of line %d at %d", e.Process, e.F, e.Time,
@@ -189,7 +206,6 @@ func (m *importer) client(e *entry) error {
 	case e.Key != "" && e.Key != call.Key:
 		return e.otherKey(call)
 	}
-	e.F = f
 	delete(m.calls, e.Process)
 	return m.returned(e, call)
 }
@@ -197,11 +213,6 @@ func (m *importer) client(e *entry) error {
 func (e *entry) otherKey(call *entry) error {
 	return e.fault("process %d returns %s of %q but called it on %q in line %d", e.Process, e.F, e.Key, call.Key,
 		call.line)
-}
-
-// locks reports whether f is an operation on a lock.
-func locks(f string) bool {
-	return f == history.Acquire || f == history.TryAcquire || f == history.Release || f == history.Extend
 }
 
 // object sets the key of a call.
@@ -215,33 +226,11 @@ func (m *importer) object(e *entry) {
 	if !locks(e.F) {
 		return
 	}
-	m.unwrap(e)
+	m.readValue(e, nil)
+	m.values.add(e)
 	if e.Key == "" {
 		e.Key = DefaultLock
-		m.assume("all operations without a key are on one lock, named " + DefaultLock)
-	}
-}
-
-// unwrap unpacks the value of a lock operation: a [key value] pair of Jepsen's independent tests, and a map with the
-// client and its fencing token.
-func (m *importer) unwrap(e *entry) {
-	v := e.value
-	if v.isPair() {
-		m.assume("a value that is a pair is [key value]")
-		key := v.items[0]
-		if e.Key == "" {
-			e.Key = key.name()
-		}
-		v = &v.items[1]
-		e.Value = v.plain()
-	}
-	if client := v.member("client"); client != nil && e.Owner == "" {
-		e.Owner = client.name()
-	}
-	if fence := v.member("fence"); fence != nil && e.Token == 0 {
-		if n, ok := fence.integer(); ok {
-			e.Token = n
-		}
+		m.assume(oneLock)
 	}
 }
 
@@ -252,15 +241,18 @@ func (m *importer) returned(e, call *entry) error {
 		return nil
 	}
 	if m.format == AtlasDB {
+		m.classifyFailure(e)
 		return m.answered(e, call)
 	}
+	if v := e.value; v.kind == keyword && e.Error == "" && e.Type != history.OK && e.Value != call.Value {
+		e.Error, e.Value, e.value = v.text, "", &value{} // as in :info :write :timed-out
+	}
+	m.classifyFailure(e)
 	if locks(e.F) {
-		m.unwrap(e)
+		m.readValue(e, call)
 		if e.Key != "" && e.Key != call.Key {
 			return e.otherKey(call)
 		}
-	} else if v := e.value; v.kind == keyword && e.Error == "" && e.Type != history.OK {
-		e.Error, e.Value = v.text, "" // as in :info :write :timed-out
 	}
 	e.Key = call.Key
 	m.entries = append(m.entries, e)
@@ -281,7 +273,9 @@ func (m *importer) recording() (*Recording, error) {
 		h.Events[i] = e.Event
 	}
 	m.entries = nil
-	return newRecording(h, m.format, m.assumed), h.Validate()
+	r := newRecording(h, m.format, m.assumed)
+	r.AmbiguousValue = m.values.ambiguous()
+	return r, h.Validate()
 }
 
 // sort orders the events by time, stably. Test suites read the clock before they log, so lines can be slightly out of

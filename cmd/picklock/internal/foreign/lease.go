@@ -33,7 +33,7 @@ func (r *Recording) SupplyLease(lease time.Duration) bool {
 		}
 	}
 	if supplied {
-		const form = "a hold without a deadline expires %v after its acquire was called"
+		const form = "a hold without a deadline expires %v after its acquire or its latest renewal was called"
 		r.Assumed = append(r.Assumed, fmt.Sprintf(form, lease))
 	}
 	return true

@@ -27,7 +27,7 @@ func objectOf(h *history.History) Object {
 		switch e.F {
 		case history.Acquire, history.TryAcquire, history.Release:
 			return Lock
-		case "read", "cas":
+		case "read", cas:
 			object = Register
 		case "get", "put", "append":
 			object = KeyValue

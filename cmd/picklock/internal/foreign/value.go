@@ -47,6 +47,10 @@ func (v *value) integer() (int64, bool) {
 	return quantity.Whole(strings.TrimSuffix(v.text, "N"))
 }
 
+func (v *value) isScalar() bool { return v.named() || v.kind == number }
+
+func (v *value) isFalse() bool { return v.kind == boolean && v.text == "false" }
+
 func (v *value) isPair() bool { return v.kind == list && len(v.items) == 2 }
 
 // Pair splits an Event.Value such as "[3 nil]" into two values of the same form.

@@ -106,5 +106,8 @@ func operation(e *history.Event) (value, error) {
 			v.add(name, fieldValue(field))
 		}
 	}
+	if failedWithError(e) && !e.Inconclusive {
+		v.add(inconclusiveKey, fieldValue(eventField(e, inconclusiveKey))) // or else Read would assume that it is
+	}
 	return v, nil
 }

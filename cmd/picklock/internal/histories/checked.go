@@ -73,17 +73,50 @@ func newChecked(name string, r *foreign.Recording, with recorded.Checker) *check
 func (c *checked) code() int {
 	code := cli.ExitExpected
 	for _, v := range c.Verdicts {
-		primary := v.Property == checker.MutualExclusion || v.Property == checker.Linearizability
 		switch {
 		case v.Disagreement:
 			return cli.ExitInternal
 		case v.Result == checker.Violated:
 			code = cli.ExitViolation
-		case v.Result == checker.Unknown && (c.with.Properties != nil || v.GaveUp || primary):
+		case v.Result == checker.Unknown && c.matters(v):
 			code = worseCheck(code, cli.ExitUnknown)
 		}
 	}
 	return code
+}
+
+func isPrimary(v checker.Verdict) bool {
+	return v.Property == checker.MutualExclusion || v.Property == checker.Linearizability
+}
+
+// matters reports whether an unknown verdict is worth a row and an exit code.
+func (c *checked) matters(v checker.Verdict) bool {
+	return c.with.Properties != nil || v.GaveUp || isPrimary(v)
+}
+
+// writeVerdicts writes a row for each verdict, the two primary ones first. What the file cannot show shares one line.
+func (c *checked) writeVerdicts(out io.Writer) {
+	var first, rest [][]string
+	var unshown []string
+	for _, v := range c.Verdicts {
+		row := []string{string(v.Result), string(v.Property), visible.Line(v.Why)}
+		if v.Skipped {
+			row[0] = "skipped"
+		}
+		switch {
+		case v.Skipped && !slices.Contains(c.with.Properties, v.Property):
+		case isPrimary(v):
+			first = append(first, row)
+		case v.Result != checker.Unknown || c.matters(v):
+			rest = append(rest, row)
+		default:
+			unshown = append(unshown, string(v.Property))
+		}
+	}
+	table.Text(out, nil, append(first, rest...))
+	if len(unshown) > 0 {
+		cli.WriteLine(out, "  this file cannot show: ", strings.Join(unshown, ", ")+"; --property says more")
+	}
 }
 
 func (c *checked) write(out io.Writer) {
@@ -99,23 +132,15 @@ func (c *checked) write(out io.Writer) {
 	}
 	cli.WriteLine(out, "", fmt.Sprintf("%s: %s%s by %s on %s", c.File, format, quantity.Plural(c.Operations, "operation"),
 		quantity.Plural(c.Clients, "client"), quantity.Plural(c.Keys, keys)))
-	for _, assumed := range c.Assumed {
-		cli.WriteLine(out, "  assumed: ", assumed)
-	}
+	c.writeVerdicts(out)
 	if c.history.Header.ServerOnly {
 		fmt.Fprintln(out, "  server events only: the clients' calls and holds are unknown")
 	} else {
 		cli.WriteLine(out, "  model: ", model)
 	}
-	var rows [][]string
-	for _, v := range c.Verdicts {
-		if !v.Skipped {
-			rows = append(rows, []string{string(v.Result), string(v.Property), visible.Line(v.Why)})
-		} else if slices.Contains(c.with.Properties, v.Property) {
-			rows = append(rows, []string{"skipped", string(v.Property), visible.Line(v.Why)})
-		}
+	for _, assumed := range c.Assumed {
+		cli.WriteLine(out, "  assumed: ", assumed)
 	}
-	table.Text(out, nil, rows)
 	for _, v := range c.Verdicts {
 		if v.Found > 0 {
 			fmt.Fprintf(out, "\n%s: %d found\n", v.Property, v.Found)

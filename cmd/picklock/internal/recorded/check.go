@@ -29,6 +29,8 @@ type Checker struct {
 	checker.Options
 	Model  checker.Model
 	Object foreign.Object
+	// UnrecordedFaults says that the history's recorder may have left out its faults.
+	UnrecordedFaults bool
 }
 
 // Check returns a verdict for each property.
@@ -43,6 +45,14 @@ func (c Checker) Check(h *history.History) []checker.Verdict {
 	verdicts := c.Model.Check(tl, options)
 	if tl.Err != nil {
 		return verdicts
+	}
+	for i, v := range verdicts {
+		if v.Property == checker.Errors && v.Result == checker.Violated && c.UnrecordedFaults && c.Properties == nil {
+			verdicts[i] = checker.Verdict{
+				Property: v.Property, Result: checker.Unknown,
+				Why: "a call failed, and the file records no faults; if there were none, pass --property errors",
+			}
+		}
 	}
 	asked := func(p checker.Property) bool { return c.Properties == nil || slices.Contains(c.Properties, p) }
 	applies := h.Header.Function() == "" || slices.Contains(c.Properties, deadlock) // a job has one lock

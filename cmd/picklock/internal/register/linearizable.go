@@ -123,7 +123,7 @@ func divide(h *history.History, object foreign.Object) ([]*part, error) {
 			c.to = i
 		}
 		c.answer = e.Value
-		if e.Type == history.Fail && (c.f != cas || e.Error != "") {
+		if e.Type == history.Fail && (c.f != cas || e.Inconclusive) {
 			continue
 		}
 		keep(e.Key, c)

@@ -1,0 +1,72 @@
+package foreign
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/checker/history"
+)
+
+// In Jepsen, fail means only that a call had no effect. Whether the lock or the register refused it is in the text of
+// its error, which only the history's author can interpret.
+const (
+	inconclusiveKey = "inconclusive"
+
+	failedCall = "a try or a release that fails with an error had no effect, and says nothing about the holder; " +
+		"--refusal names the errors that do"
+	failedCAS = "a failed cas had no effect, and says nothing about the value; " +
+		"--refusal cas reads it as a comparison that failed"
+	failedRenewal = "a hold ends for its client when a renewal does not succeed"
+)
+
+// failedWithError reports whether e would be a refusal by the lock if it had no error.
+func failedWithError(e *history.Event) bool {
+	return e.Type == history.Fail && e.Error != "" && (e.F == history.TryAcquire || e.F == history.Release)
+}
+
+// classifyFailure marks a return that failed, unless it is certainly a refusal.
+func (m *importer) classifyFailure(e *entry) {
+	switch {
+	case e.F == history.Extend && e.Type != history.OK:
+		m.assume(failedRenewal)
+	case e.classified:
+	case failedWithError(&e.Event):
+		e.Inconclusive = true
+		m.assume(failedCall)
+	case e.F == cas && e.Type == history.Fail:
+		e.Inconclusive = true
+		m.assume(failedCAS)
+	case e.F == cas && e.Type == history.OK && e.value.isFalse():
+		e.Type = history.Fail
+		m.assume(falseIsRefusal)
+	}
+}
+
+// SetRefusals reads an inconclusive failure as a refusal if its error contains one of the words, or if one of them
+// names its operation.
+func (r *Recording) SetRefusals(words []string) {
+	if len(words) == 0 {
+		return
+	}
+	matches, left := make([]int, len(words)), map[bool]bool{} // left is by whether the call is a cas
+	for i := range r.Events {
+		e := &r.Events[i]
+		if e.Type != history.Fail || !e.Inconclusive {
+			continue
+		}
+		for k, word := range words {
+			if f, _ := history.Operation(word); f == e.F || strings.Contains(strings.ToLower(e.Error), strings.ToLower(word)) {
+				e.Inconclusive = false
+				matches[k]++
+			}
+		}
+		left[e.F == cas] = left[e.F == cas] || e.Inconclusive
+	}
+	r.Assumed = slices.DeleteFunc(r.Assumed, func(assumed string) bool {
+		return assumed == failedCAS && !left[true] || assumed == failedCall && !left[false]
+	})
+	for k, word := range words {
+		r.Assumed = append(r.Assumed, fmt.Sprintf("--refusal %.60q makes %d of the failures refusals", word, matches[k]))
+	}
+}
