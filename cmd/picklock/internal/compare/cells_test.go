@@ -35,8 +35,9 @@ func TestEachFaultDoesHarm(t *testing.T) {
 		"failover":      {"redis/locker:replicas=1", resultOverlap, "zk/locker"},
 		"data-loss":     {"redis/locker:replicas=1", resultOverlap, "redis/locker:grace=on:replicas=1"},
 		// Only a lock that waits a lease before it enters survives this, and no built-in one on ZooKeeper does.
-		"session-expiry":  {"zk/fair-repaired", resultOverlap, ""},
-		"isolated-server": {"zk/locker!read-proof", resultOverlap, "zk/locker"},
+		"session-expiry": {"zk/fair-repaired", resultOverlap, ""},
+		// No lock with a short first deadline survives catching-up. TestAgreesWithRealServers has the other forms.
+		"isolated-server": {"zk/locker", resultOverlap, ""},
 	}
 	for _, fault := range cases.Names {
 		w := witnesses[fault]
@@ -56,6 +57,8 @@ func TestCells(t *testing.T) {
 		{"zk/go-zookeeper", "pause", "overlap stale stuck"},
 		{"zk/go-zookeeper", "server-outage/frozen/worker/work", "overlap stale"}, // its ping is read too late
 		{"zk/polling", "failover", "stuck"},
+		{"zk/locker", "isolated-server", "overlap"}, // on real servers too, and tokens stop its writes
+		{"zk/fair-repaired", "isolated-server", "overlap"},
 		{"zk/locker", "data-loss", "overlap refused"},
 		{"zk/fair-repaired", "data-loss", "overlap stuck refused"},
 		{"redis/setnx-px", "data-loss", "overlap stale refused"},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/moment"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // IsCase reports whether a word is meant as a case of a built-in column, such as pause/after/waiter/acquire-1.
@@ -91,6 +92,9 @@ func (f *form) file(word string, s *situation, m moment.Moment, column []byte) [
 	}
 	if f.syncLimit > 0 {
 		text = fmt.Appendf(text, "sync-limit: %d\n", f.syncLimit)
+	}
+	if f.syncTimeout > 0 {
+		text = fmt.Appendf(text, "sync-timeout: %s\n", quantity.Literal(f.syncTimeout))
 	}
 	text = append(text, s.workload...)
 	if lines := slices.Concat(s.faults, f.stageFaults(), f.at(s, m)); len(lines) > 0 {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/picklock-dev/picklock/internal/base/document"
 	"github.com/picklock-dev/picklock/internal/base/moment"
@@ -36,8 +37,9 @@ type form struct {
 	server string // "" = both kinds
 	// servers limits it to the locks that have at least so many, and replicas is the least that its cases get.
 	servers, replicas int
-	// syncLimit replaces that of the column, unless it is 0.
-	syncLimit int
+	// syncLimit or syncTimeout replaces the column's setting, unless both are 0.
+	syncLimit   int
+	syncTimeout time.Duration
 	// mostServers is 0 if there is no such limit.
 	mostServers int
 	// statesReplicas keeps the drawn cases from choosing an ensemble.
@@ -57,6 +59,7 @@ type formFile struct {
 	Servers, Replicas       document.Text
 	MostServers             document.Text `yaml:"most-servers"`
 	SyncLimit               document.Text `yaml:"sync-limit"`
+	SyncTimeout             document.Text `yaml:"sync-timeout"`
 	Length, Draw, Enumerate document.Text
 	Situations, During      []document.Text
 	Program                 map[string][]document.Text
@@ -101,7 +104,7 @@ func (w *formFile) read() (f form, err error) {
 	}
 	err = cmp.Or(readCount("servers", w.Servers, &f.servers), readCount("replicas", w.Replicas, &f.replicas),
 		readCount("most-servers", w.MostServers, &f.mostServers), readCount("sync-limit", w.SyncLimit, &f.syncLimit),
-		w.readDraws(&f))
+		w.readSyncTimeout(&f), w.readDraws(&f))
 	if err != nil {
 		return f, err
 	}
@@ -121,6 +124,20 @@ func (w *formFile) read() (f form, err error) {
 		f.situations, err = choose("situations", w.Situations, situationNames(), situations)
 	}
 	return f, err
+}
+
+func (w *formFile) readSyncTimeout(f *form) (err error) {
+	if w.SyncTimeout.Value == "" {
+		return nil
+	}
+	f.syncTimeout, err = quantity.ParseDuration(w.SyncTimeout.Value)
+	switch {
+	case err != nil || f.syncTimeout < time.Second:
+		return document.At(w.SyncTimeout, fmt.Errorf("sync-timeout %q: want at least 1s", w.SyncTimeout.Value))
+	case w.SyncLimit.Value != "":
+		return document.At(w.SyncTimeout, errors.New(`sync-timeout: "sync-limit" sets the same; remove one`))
+	}
+	return nil
 }
 
 func (w *formFile) readDraws(f *form) error {

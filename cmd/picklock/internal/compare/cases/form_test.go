@@ -64,6 +64,8 @@ var mistakes = map[string]string{
 	"- {name: a, server: etcd}":                                "want redis or zookeeper",
 	"- {name: a, situations: [last]}":                          `situations "last": want first, `,
 	"- {name: a, during: [work]}":                              "no fault has WHEN or REQUEST",
+	"- {name: a, sync-timeout: 10ms}":                          "want at least 1s",
+	"- {name: a, sync-timeout: 10s, sync-limit: 2}":            "remove one",
 	"- {name: a, clients: 5}":                                  `add a "program"`,
 	"- {name: a, program: {others: [lok]}}":                    `5:10: form a: step "lok"`,
 	"- {name: a, faults: crash c4 WHEN}":                       `there is no machine "c4"`,
@@ -149,6 +151,22 @@ func TestCasesOfRetiredFormsKeepTheirNames(t *testing.T) {
 	} {
 		text, err := File("slow-request/" + name)
 		if err != nil || !strings.Contains(string(text), " by "+delay+" leases") {
+			t.Errorf("%s: %v\n%s", name, err, text)
+		}
+	}
+}
+
+func TestPowerLossOfAZooKeeperLeaderIsSilent(t *testing.T) {
+	for name, want := range map[string]struct {
+		faults      int
+		syncTimeout time.Duration
+	}{"leader-power-loss": {1, 10 * time.Second}, "power-loss": {2, 0}} { // the retired form also fails over
+		text, err := File("failover/" + name + "/waiter/work")
+		if err != nil {
+			t.Fatal(err)
+		}
+		s, err := scenarios.ParseFor("file", text, impl.Entry{Backend: scenarios.ZooKeeperMachine}, 1, time.Second)
+		if err != nil || len(s.Faults) != want.faults || s.SyncTimeout != want.syncTimeout {
 			t.Errorf("%s: %v\n%s", name, err, text)
 		}
 	}

@@ -129,8 +129,8 @@ func (m *Maker) group(s scenarios.Scenario, f *form, in *situation) (*Group, err
 		return nil, err
 	}
 	s.Clients, s.Programs, s.Replicas = workload.Clients, workload.Programs, max(s.Replicas, f.replicas)
-	if f.syncLimit > 0 {
-		s.SyncLimit, s.SyncTimeout = f.syncLimit, 0
+	if f.syncLimit > 0 || f.syncTimeout > 0 {
+		s.SyncLimit, s.SyncTimeout = f.syncLimit, f.syncTimeout
 	}
 	control, err := withFaults(s, in.faults)
 	if err != nil {

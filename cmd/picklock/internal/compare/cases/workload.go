@@ -15,11 +15,13 @@ const (
 	anyWork   workloadKind = "any-work"
 	shortWork workloadKind = "short-work"
 	longWork  workloadKind = "long-work"
-	timeouts  workloadKind = "timeouts"
-	lateRush  workloadKind = "late-rush"
+	// longerWork outlasts a fault that the servers themselves take a lease to notice.
+	longerWork workloadKind = "longer-work"
+	timeouts   workloadKind = "timeouts"
+	lateRush   workloadKind = "late-rush"
 )
 
-var workloadKinds = []workloadKind{anyWork, shortWork, longWork, timeouts, lateRush}
+var workloadKinds = []workloadKind{anyWork, shortWork, longWork, longerWork, timeouts, lateRush}
 
 // span is a time in parts of a lease. Whole numbers make a draw the same on every processor.
 type span int64
@@ -30,9 +32,15 @@ const (
 	roundTrip span = 4
 	// withinLease leaves a tenth of the lease to the acquire and the writes.
 	withinLease = 9 * oneLease / 10
-	longestWork = 5 * oneLease / 2
 	latestHeal  = 15 * oneLease
 )
+
+func (k workloadKind) longestWork() span {
+	if k == longerWork {
+		return 4 * oneLease
+	}
+	return 5 * oneLease / 2
+}
 
 func (s span) String() string { return quantity.Billionths(int64(s*(1e9/oneLease))) + " leases" }
 
@@ -101,7 +109,7 @@ func (p *program) String() string { return strings.Join(p.turns, ", ") }
 func drawWorkload(kind workloadKind, number uint64, before past) *workload {
 	g := generator{sim.NewStream(number, "workload")}
 	w := &workload{past: before, length: g.length()}
-	w.outlastsLease = kind == longWork || kind == anyWork && g.Chance(1, 3)
+	w.outlastsLease = kind == longWork || kind == longerWork || kind == anyWork && g.Chance(1, 3)
 	if g.Chance(1, 3) {
 		w.earlierTurns = int(g.Between(1, 3))
 	}
@@ -113,7 +121,7 @@ func drawWorkload(kind workloadKind, number uint64, before past) *workload {
 		if g.Chance(1, 4) {
 			worker = 1
 		}
-		work[worker] = g.uniform(oneLease, longestWork)
+		work[worker] = g.uniform(oneLease, kind.longestWork())
 	}
 	var programs [3]program
 	if before.lateStart { // its program begins with the fault, and it asks as often after its end as before

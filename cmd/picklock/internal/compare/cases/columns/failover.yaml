@@ -23,13 +23,23 @@ compare:
     faults: |
       fail over server WHEN
       crash server WHEN
-  - name: power-loss
+  - name: primary-power-loss
+    server: redis
     draw: any-work
     situations: [waiter]
     during: [wait, work]
     faults: |
       fail over server WHEN
       crash server silent WHEN
+  # Nobody tells the followers, so they wait for their sync limit, which is Debian's.
+  # A session can expire only a further lease after the election, so the work has to last that long.
+  - name: leader-power-loss
+    server: zookeeper
+    sync-timeout: 10s
+    draw: longer-work
+    situations: [waiter, worker]
+    during: [wait, work]
+    faults: crash server silent WHEN
   - name: lagging
     draw: any-work
     length: 0.2 leases
