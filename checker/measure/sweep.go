@@ -41,6 +41,9 @@ type SweepRun struct {
 	MissedFault bool
 	// Unchecked lists the words of Find that are not checked for this lock.
 	Unchecked []string
+	// Undecided lists the words of Find for which the checker gave up. Unexercised lists those whose property the run
+	// did not exercise; it still counts as a run without them.
+	Undecided, Unexercised []string
 }
 
 // Workload is what the clients of a run do, as far as a comparison of locks depends on it.
@@ -48,6 +51,8 @@ type Workload struct {
 	// Work and Think list the durations or ranges of the steps inside and outside critical sections.
 	Work  []string `json:"work,omitempty"`
 	Think []string `json:"think,omitempty"`
+	// Timeouts lists those after which a caller gives up an acquire.
+	Timeouts []string `json:"timeouts,omitempty"`
 	// Writes says that holders also write to the protected resource.
 	Writes bool `json:"writes,omitzero"`
 	// Options has the lock's options that were set, and the defaults of those that are durations.

@@ -39,6 +39,33 @@ func (a axis) set(to *plot.Axis) {
 	}
 }
 
+// labelled lengthens a vertical axis until the values from least to most lie between two of its labels. Otherwise a
+// reader has to extrapolate, which on a logarithmic scale nobody can.
+func (a axis) labelled(least, most float64) axis {
+	const step, mostSteps, rounding = 0.005, 400, 1e-9
+	for range mostSteps {
+		below, above := false, false
+		for _, tick := range a.ticks.Ticks(a.low, a.high) {
+			below = below || tick.Label != "" && a.fraction(tick.Value) <= a.fraction(least)+rounding
+			above = above || tick.Label != "" && a.fraction(tick.Value) >= a.fraction(most)-rounding
+		}
+		switch {
+		case !above:
+			a.high = a.moved(a.high, step)
+		case !below:
+			a.low = a.moved(a.low, -step)
+		default:
+			return a
+		}
+	}
+	return a
+}
+
+// countAxis is a vertical axis from zero to a little beyond a count.
+func countAxis(label string, most float64) axis {
+	return axis{label: label, high: most * 1.06, ticks: wholeNumbers}.labelled(0, most)
+}
+
 // laneAxis has a lane of height 1 for each name, the first on top. Counts stand below the names, which then
 // take up to two lines.
 func laneAxis(names []string, counts ...string) axis {

@@ -45,7 +45,7 @@ func (c *Curves) Figure() (*Figure, error) {
 	}
 	f := &Figure{
 		title: c.Title, caption: c.Caption, rows: c.Table, x: logarithmic(c.XLabel, left, right),
-		y: axis{label: c.YLabel, high: max(top, 1) * 1.06, ticks: wholeNumbers},
+		y: countAxis(c.YLabel, max(top, 1)),
 	}
 	if c.LogY {
 		f.y = logarithmic(c.YLabel, bottom, top)

@@ -265,6 +265,6 @@ func overlapPlot(samples []Sample) (*Figure, error) {
 		most = max(most, slices.Max(counts))
 		f.series = append(f.series, bars)
 	}
-	f.y = axis{label: "overlaps", high: float64(most) * 1.08, ticks: wholeNumbers}
+	f.y = countAxis("overlaps", float64(most))
 	return f, nil
 }

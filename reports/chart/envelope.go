@@ -53,7 +53,7 @@ type Probe struct {
 	Seeds           int
 	Broke, Untested bool
 	Seed            uint64 // that broke
-	Tested          int    // seeds that exercised the property; 0 = all, unless Untested
+	Tested          int    // seeds that could have shown a violation; 0 = all, unless Untested
 }
 
 // variedAxis is a PhaseAxis whose values may be billionths.
@@ -201,7 +201,7 @@ var phaseShades = []struct {
 	{1, "every run", vermillion},
 }
 
-// PhasePlot draws a phase diagram. A cell's shade is the violation rate among the seeds that exercised the property.
+// PhasePlot draws a phase diagram. A cell's shade is the violation rate among the seeds that are not Untested.
 func PhasePlot(phase *Phase) (*Figure, error) {
 	if len(phase.Cells) == 0 {
 		return nil, errors.New("no value was tried")
@@ -257,7 +257,7 @@ func (p *Phase) runsNote() string {
 	note := quantity.Plural(p.Cells[0].Seeds, "run") + " per cell"
 	if len(tested) > 0 && slices.Min(tested) < p.Cells[0].Seeds {
 		note += "; a share is of the " + countsWords(slices.Min(tested), slices.Max(tested), "run") +
-			" that exercised the property"
+			" in which the checker did not give up"
 	}
 	return note + "."
 }

@@ -11,8 +11,6 @@ import (
 	"gonum.org/v1/plot/plotter"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
-
-	"github.com/picklock-dev/picklock/checker"
 )
 
 // NamedFigure is a figure with the name of its files.
@@ -159,9 +157,6 @@ func (h heat) draw(s *sweep, scale *colorBar) *Figure {
 	if s.some(func(c *sweepCell) bool { return c.setApart }) {
 		const without = " Where only some runs were stuck, the value is that of the others."
 		f.caption, f.note = f.caption+without, f.note+without
-	}
-	if h.kind.name == violatedKind {
-		delete(s.tally.results, checker.Violated)
 	}
 	s.finish(f, h.kind)
 	return f

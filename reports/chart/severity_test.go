@@ -22,6 +22,9 @@ func TestSeverityAndUnknownRuns(t *testing.T) {
 		if result == checker.Violated {
 			run.Shown = []string{string(checker.MutualExclusion)}
 		}
+		if result == checker.Unknown {
+			run.Undecided = []string{""}
+		}
 		runs = append(runs, run)
 	}
 	add(2, checker.Unknown, 0)

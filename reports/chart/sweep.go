@@ -310,12 +310,14 @@ func (s *sweep) finish(f *Figure, k *sweepKind) {
 	}
 	f.heading, f.remarks = strings.Replace(f.title, ": "+s.first.Scenario, "", 1), f.caption
 	f.caption += " " + s.conditions()
-	f.tell(s.tally)
-	unchecked := ""
+	ofShares := ""
 	if k.name == violatedKind {
-		unchecked = s.uncheckedFinds()
+		ofShares = s.shareWarnings()
+		delete(s.tally.results, checker.Violated) // these are results of all properties, not of what the figure counts
+		delete(s.tally.results, checker.Unknown)
 	}
-	f.warning = sentences(s.missingRuns(), s.missedFaults(), unchecked, s.shortWindows(checkOf(k.name)))
+	f.tell(s.tally)
+	f.warning = sentences(s.missingRuns(), s.missedFaults(), ofShares, s.shortWindows(checkOf(k.name)))
 	f.flaws = s.flawWarning(k)
 }
 

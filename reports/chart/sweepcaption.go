@@ -40,6 +40,12 @@ var settings = []struct {
 		}
 		return durations(c.Workload.Think)
 	}},
+	{"", "callers give up after", func(c *sweepCell) string {
+		if c.Workload == nil || len(c.Workload.Timeouts) == 0 {
+			return ""
+		}
+		return durations(c.Workload.Timeouts)
+	}},
 	{"latency", "one-way latency", func(c *sweepCell) string { _, latency := c.timing(); return valueWords(latency) }},
 	{"lease", "lease", func(c *sweepCell) string { lease, _ := c.timing(); return valueWords(lease) }},
 }
@@ -75,7 +81,7 @@ func (t *SweepTotals) varies(name string) bool {
 func (t *SweepTotals) workloadNote() string {
 	var parts []string
 	for _, setting := range settings {
-		if t.varies(setting.quantity) {
+		if setting.quantity != "" && t.varies(setting.quantity) {
 			continue
 		}
 		if text := t.settingText(setting.of); text != "" {

@@ -61,7 +61,7 @@ func ReadSweep(text []byte) (*SweepTotals, error) {
 
 // plausible refuses numbers that no sweep gives and no axis can show.
 func (c *sweepCell) plausible() bool {
-	if c == nil || c.Measured < 0 || c.Runs < c.Measured || c.Unknown < 0 || c.Found < 0 || c.Found > c.decided() {
+	if c == nil || c.Measured < 0 || c.Runs < c.Measured || c.Unknown < 0 || c.Unknown > c.Measured {
 		return false
 	}
 	if c.Planned < 0 || c.Planned > 0 && c.Planned < c.Runs || c.expected() > math.MaxInt/(8*mostSweepCells) {
@@ -73,9 +73,11 @@ func (c *sweepCell) plausible() bool {
 	if !c.WaitFactors.plausible() || !c.HandoffFactors.plausible() {
 		return false
 	}
-	for _, found := range c.FoundBy { // order-free: all must hold
-		if found < 0 || found > c.decided() {
-			return false
+	for _, counts := range []map[string]int{{"": c.Found}, c.FoundBy, c.Unchecked, c.Undecided, c.Unexercised} {
+		for _, runs := range counts { // order-free: all must hold
+			if runs < 0 || runs > c.Measured {
+				return false
+			}
 		}
 	}
 	for _, s := range c.Figures { // order-free: all must hold

@@ -27,11 +27,13 @@ func (l *lines) bar(p point) (low, high float64) {
 // fitVertical gives the vertical axis room for the points that set the scale, and for their bars.
 func (l *lines) fitVertical(points []point) error {
 	low, high := math.Inf(1), math.Inf(-1)
+	least, most := low, high // without the bars
 	for _, p := range points {
 		if !l.setsScale(p.cell) {
 			continue
 		}
 		low, high = min(low, p.value), max(high, p.value)
+		least, most = min(least, p.value), max(most, p.value)
 		if !p.cell.Real && !p.cell.setApart {
 			from, to := l.bar(p)
 			low, high = min(low, from), max(high, to)
@@ -48,6 +50,7 @@ func (l *lines) fitVertical(points []point) error {
 	default:
 		l.y.high *= 1.04
 	}
+	l.y = l.y.labelled(least, most)
 	return nil
 }
 

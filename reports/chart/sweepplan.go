@@ -80,7 +80,7 @@ type shortfall struct {
 var shortfalls = []shortfall{
 	{"was not made", "were not made", func(c *sweepCell) int { return c.expected() - c.Runs }},
 	{"failed", "failed", func(c *sweepCell) int { return c.Runs - c.Measured }},
-	{"has an unknown result", "have an unknown result", func(c *sweepCell) int { return c.Unknown }},
+	{"has no verdict, since the checker gave up", "have no verdict, since the checker gave up", (*sweepCell).gaveUp},
 }
 
 // gap is the runs of one lock, simulated or on a real server, that have one shortfall.
@@ -118,11 +118,11 @@ const (
 	mostNamedPoints = 4
 )
 
-// Incomplete says which runs of the sweep were not made, failed, have an unknown result or were too short for a
+// Incomplete says which runs of the sweep were not made, failed, have no verdict or were too short for a
 // measure, and what they did not test; "" if there is nothing to say.
 func (t *SweepTotals) Incomplete() string {
 	t = cmp.Or(t.whole, t)
-	return sentences(t.missingRuns(), t.missedFaults(), t.uncheckedFinds(), t.apart().shortWindows(windowChecks...))
+	return sentences(t.missingRuns(), t.missedFaults(), t.shareWarnings(), t.apart().shortWindows(windowChecks...))
 }
 
 // sentences joins those that are not empty.
@@ -145,7 +145,7 @@ func (t *SweepTotals) missedFaults() string {
 // checks reports whether some run of the cell looked for one of the things that the sweep counts.
 func (c *sweepCell) checks(find string) bool { return c.Unchecked[find] < c.Measured }
 
-// uncheckedFinds names the locks for which a count of 0 would be no pass.
+// uncheckedFinds names the locks for which a count of 0 would be no pass, and the runs that a share leaves out.
 func (t *SweepTotals) uncheckedFinds() string {
 	measured := t.only(func(c *sweepCell) bool { return !c.Real && c.Measured > 0 })
 	if len(measured.cells) == 0 {
@@ -156,6 +156,11 @@ func (t *SweepTotals) uncheckedFinds() string {
 		unchecked := measured.only(func(c *sweepCell) bool { return !c.checks(find) })
 		if locks := unchecked.distinct(func(c *sweepCell) string { return t.label(c.Lock, c.Lock) }); len(locks) > 0 {
 			all = append(all, fmt.Sprintf("The runs of %s were not checked for %s.", quantity.List(locks), findWords(find)))
+		}
+		partly := measured.only(func(c *sweepCell) bool { return c.checks(find) })
+		if gaps := partly.gaps(shortfall{runs: func(c *sweepCell) int { return c.Unchecked[find] }}); len(gaps) > 0 {
+			all = append(all, fmt.Sprintf("Some runs were not checked for %s, and are left out of its share (%s).",
+				findWords(find), listGaps(gaps, t.gapText)))
 		}
 	}
 	return visible.Line(sentences(all...))

@@ -94,8 +94,15 @@ func TestIncompleteSweep(t *testing.T) {
 			}
 			return all
 		}, []string{"failed some/polling false 6 3"}, false},
-		"an unknown result": {
-			func(all runs) runs { all[7].Result = checker.Unknown; return all },
+		"a run that exercised nothing": {cut: func(all runs) runs {
+			all[7].Result, all[7].Unexercised = checker.Unknown, []string{all[7].Find}
+			return all
+		}},
+		"a run on which the checker gave up": {
+			func(all runs) runs {
+				all[7].Result, all[7].Undecided = checker.Unknown, []string{all[7].Find}
+				return all
+			},
 			[]string{"unknown some/polling false 1 1"},
 			false,
 		},
@@ -149,13 +156,13 @@ func TestWarningNamesWhatIsMissing(t *testing.T) {
 	for _, r := range runs {
 		totals.Plan(r, 2)
 	}
-	runs[0].Result = checker.Unknown
+	runs[0].Result, runs[0].Undecided = checker.Unknown, []string{runs[0].Find}
 	for i := range runs[:3] {
 		totals.count(&runs[i])
 	}
 	want := "Incomplete sweep: 9 of 12 runs were not made (3 of some/queue at clients = 6 and 12; all of Polling). " +
 		"1 of 12 runs failed (1 of some/queue at clients = 6). " +
-		"1 of 12 runs has an unknown result (1 of some/queue at clients = 3)."
+		"1 of 12 runs has no verdict, since the checker gave up (1 of some/queue at clients = 3)."
 	if got := totals.Incomplete(); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}

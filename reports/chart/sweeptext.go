@@ -175,7 +175,7 @@ func (t *SweepTotals) foundKey() string {
 	key, widest, shown := "runs "+countedRuns(t.cells[0].Find), 0.0, map[string]int{}
 	for _, c := range cmp.Or(t.whole, t).cells {
 		if c.Found > 0 {
-			low, high := wilson(c.Found, c.decided())
+			low, high := wilson(c.Found, max(c.decided(c.Find), c.Found))
 			widest = max(widest, high-low)
 		}
 		maps.Copy(shown, c.Shown)

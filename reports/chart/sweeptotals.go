@@ -62,7 +62,7 @@ type sweepCell struct {
 	Measured int                    `json:"measured"`
 	Found    int                    `json:"found"`
 	FoundBy  map[string]int         `json:"found_by"` // by the words of Find
-	Unknown  int                    `json:"unknown"`
+	Unknown  int                    `json:"unknown"`  // runs for which the checker gave up; see SplitsUnknown
 
 	Got      int           `json:"got"`
 	Requests int           `json:"requests"`
@@ -94,6 +94,13 @@ type sweepCell struct {
 	// Unchecked counts, by the words of Find, the runs that did not look for it.
 	Unchecked map[string]int `json:"unchecked,omitempty"`
 
+	// Undecided and Unexercised count runs in the same way; see measure.SweepRun.
+	Undecided   map[string]int `json:"undecided,omitempty"`
+	Unexercised map[string]int `json:"unexercised,omitempty"`
+	// SplitsUnknown says that those two were recorded. Up to 7f16eeb2, Unknown had every run in which mutual exclusion
+	// was not exercised, too.
+	SplitsUnknown bool `json:"splits_unknown,omitzero"`
+
 	// StuckRuns counts the runs in which the lock was stuck; see stuckCount.
 	StuckRuns int `json:"stuck_runs,omitzero"`
 	// Mixed is set if some runs were stuck and others were not.
@@ -108,8 +115,18 @@ func (c *sweepCell) varied() string {
 	return strings.TrimSpace(c.Quantity + "=" + c.Value + " " + c.Besides)
 }
 
-// decided counts the runs that finished with a known result.
-func (c *sweepCell) decided() int { return c.Measured - c.Unknown }
+// decided counts the runs that show something, or could have shown it. They are the denominator of its share.
+func (c *sweepCell) decided(find string) int {
+	return max(c.Measured-c.Unchecked[find]-c.Undecided[find], c.FoundBy[find])
+}
+
+// gaveUp counts the runs that are known to lack a verdict on something that the sweep counts.
+func (c *sweepCell) gaveUp() int {
+	if !c.SplitsUnknown {
+		return 0
+	}
+	return c.Unknown
+}
 
 func (c *sweepCell) endsAtLastHold() bool { return !c.Steady && !c.SpansWaits }
 
@@ -154,6 +171,7 @@ func newCell(r *measure.SweepRun) *sweepCell {
 		Real: r.Real, Results: map[checker.Result]int{}, Shown: map[string]int{}, FoundBy: map[string]int{},
 		Seeds: seedSet{}, Figures: map[string]spread{}, Unchecked: map[string]int{},
 		BusyProfile: r.BusyProfile, RoundTrip: r.RoundTrip, Workload: r.Workload, SpansWaits: true,
+		Undecided: map[string]int{}, Unexercised: map[string]int{}, SplitsUnknown: true,
 	}
 }
 
@@ -184,10 +202,17 @@ func (c *sweepCell) add(r *measure.SweepRun) {
 	for _, find := range r.Unchecked {
 		c.Unchecked[find]++
 	}
+	for _, find := range r.Undecided {
+		c.Undecided[find]++
+	}
+	for _, find := range r.Unexercised {
+		c.Unexercised[find]++
+	}
 	c.Results[r.Result]++
 	if r.Found() {
 		c.Found++
-	} else if r.Result == checker.Unknown {
+	}
+	if len(r.Undecided) > 0 {
 		c.Unknown++
 	}
 	for _, find := range c.finds() {

@@ -32,7 +32,7 @@ func queuePlot(s Sample) (*Figure, error) {
 	}
 	f := &Figure{
 		title: "Waiters" + ofRun(&s.Header), x: timeAxis(0, s.End),
-		y:       axis{label: "waiting clients", high: float64(most) * 1.06, ticks: wholeNumbers},
+		y:       countAxis("waiting clients", float64(most)),
 		rows:    [][]string{{"time_s", "waiting", "least", "greatest"}},
 		caption: fmt.Sprintf("At most %s waited at the same time.", quantity.Plural(most, "client")),
 	}

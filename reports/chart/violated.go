@@ -3,19 +3,23 @@ package chart
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
 // shareShowing estimates the share of a cell's decided runs that show something.
 func shareShowing(find string) func(*sweepCell) (estimate, bool) {
 	return func(c *sweepCell) (estimate, bool) {
-		if c.decided() == 0 || !c.checks(find) {
+		runs := c.decided(find)
+		if runs == 0 {
 			return estimate{}, false
 		}
-		e := exactly(float64(c.FoundBy[find])/float64(c.decided()), c.decided())
-		e.low, e.high = wilson(c.FoundBy[find], c.decided())
+		e := exactly(float64(c.FoundBy[find])/float64(runs), runs)
+		e.low, e.high = wilson(c.FoundBy[find], runs)
 		e.least, e.greatest = e.low, e.high
 		return e, true
 	}
@@ -62,9 +66,44 @@ func violatedShare(s *sweep, k *sweepKind) (*Figure, error) {
 	}
 	l.caption = findNote(finds) + "Bars are 95 % Wilson confidence intervals. Counted: " +
 		strings.Join(counts, "; ") + "."
-	if s.some(func(c *sweepCell) bool { return c.Unknown > 0 }) {
-		l.caption += " A run with an unknown result has no value."
-	}
-	delete(s.tally.results, checker.Violated) // it includes violations that the figure does not count
 	return l.fitted()
+}
+
+// shareWarnings says which runs a share leaves out or cannot vouch for, beyond those of missingRuns.
+func (t *SweepTotals) shareWarnings() string {
+	return sentences(t.uncheckedFinds(), t.unexercisedFinds(), t.unexplainedUnknowns())
+}
+
+// unexercisedFinds names the points at which a share of zero is no pass, since no run exercised the property.
+func (t *SweepTotals) unexercisedFinds() string {
+	if len(t.cells) == 0 {
+		return ""
+	}
+	var all []string
+	for _, find := range t.cells[0].finds() {
+		idle := t.only(func(c *sweepCell) bool { return c.Unexercised[find] == c.decided(find) })
+		gaps := idle.gaps(shortfall{runs: func(c *sweepCell) int { return c.Unexercised[find] }})
+		property := checker.Property(find)
+		if !property.Known() {
+			property = checker.MutualExclusion
+		}
+		text := fmt.Sprintf("No run exercised %s: %s.", property, listGaps(gaps, t.placeText))
+		if len(gaps) > 0 && !slices.Contains(all, text) {
+			all = append(all, text)
+		}
+	}
+	return visible.Line(sentences(all...))
+}
+
+// unexplainedUnknowns is about a sweep that was saved without the reasons for its unknown results.
+func (t *SweepTotals) unexplainedUnknowns() string {
+	runs := 0
+	for _, c := range t.cells {
+		runs += c.Unknown - c.gaveUp()
+	}
+	if runs == 0 {
+		return ""
+	}
+	return fmt.Sprintf("An earlier release did not save why %s had an unknown result. The shares count such runs, and "+
+		"are too low if the checker gave up on any; run the sweep again.", quantity.Plural(runs, "run"))
 }

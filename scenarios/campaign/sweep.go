@@ -180,6 +180,7 @@ func (c *sweepCell) result(seed uint64, a *answer) measure.SweepRun {
 	}
 	if run.Summary != nil {
 		run.MissedFault, run.Unchecked = c.missedFault(&a.Tally), c.unchecked(&a.Tally)
+		run.Undecided, run.Unexercised = withoutVerdict(&run, &a.Tally)
 	}
 	return run
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/faults"
@@ -123,6 +124,31 @@ func (c *sweepCell) unchecked(t *Tally) (finds []string) {
 		}
 	}
 	return finds
+}
+
+// withoutVerdict lists what the sweep counts, the run did not show, and the checker did not find absent either: it
+// gave up, or had nothing to check. A bug pattern, or any violation, depends on every property.
+func withoutVerdict(run *measure.SweepRun, t *Tally) (undecided, unexercised []string) {
+	for find := range strings.SplitSeq(run.Find, ",") {
+		if run.Shows(find) || slices.Contains(run.Unchecked, find) {
+			continue
+		}
+		gaveUp, exercised := t.Unsupported.Seeds > 0, run.Result != checker.Unknown
+		property := checker.Property(find)
+		if property.Known() {
+			exercised = property == checker.LockCode
+		}
+		for _, p := range t.Properties {
+			gaveUp = gaveUp || p.GaveUp > 0 && (!property.Known() || property.Covers(p.Property))
+			exercised = exercised || p.Holds > 0 && property.Covers(p.Property)
+		}
+		if gaveUp {
+			undecided = append(undecided, find)
+		} else if !exercised {
+			unexercised = append(unexercised, find)
+		}
+	}
+	return undecided, unexercised
 }
 
 func recognizesPatterns(s *scenarios.Scenario, lock impl.Entry) bool {

@@ -32,6 +32,8 @@ func workloadOf(s *scenarios.Scenario, lock impl.Entry) *measure.Workload {
 				note(&w.Work, step)
 			case step.Verb == scenarios.Wait && i >= sectionEnd:
 				note(&w.Think, step)
+			case step.Verb == scenarios.Lock && step.For.Max > 0:
+				note(&w.Timeouts, step)
 			case step.Verb == scenarios.Write:
 				w.Writes = true
 			}

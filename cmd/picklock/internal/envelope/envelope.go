@@ -59,7 +59,7 @@ type Probe struct {
 	Scenario *scenarios.Scenario
 	Ran      int
 	Broke    bool
-	Tested   int    // seeds that exercised the property; 0 also if no fault was injected
+	Tested   int    // seeds that could have shown a violation; see Envelope.count
 	Seed     uint64 // the failing seed, or else the first
 }
 
@@ -71,8 +71,8 @@ type Bound struct {
 	Falling     bool     // the start of the range broke and its end held, as with a lease
 }
 
-// Confidence is what the values without a violation prove. Seeds is the fewest seeds that exercised the property at one
-// of them, 0 if there is none. Rate is the upper end of the 95 % Wilson interval of its violation rate.
+// Confidence is what the values without a violation prove. Seeds is the fewest seeds that count at one of them, 0 if
+// there is none. Rate is the upper end of the 95 % Wilson interval of its violation rate.
 func Confidence(probes []*Probe) (seeds int, rate float64) {
 	for _, p := range probes {
 		if !p.Broke && p.Tested > 0 && (seeds == 0 || p.Tested < seeds) {
@@ -225,7 +225,7 @@ type Cell struct {
 	Scenario *scenarios.Scenario
 	Ran      int
 	Violated int
-	Untested int // seeds that did not exercise the property
+	Untested int // seeds that could not have shown a violation
 }
 
 // Grid runs all seeds for each pair of values. The first axis varies fastest.
@@ -321,12 +321,13 @@ func (e *Envelope) try(ctx context.Context, s *scenarios.Scenario, progress func
 	return p, unfinished(row)
 }
 
-// count returns how many seeds violated the property and how many exercised it. A pass does not count if no fault of
-// the scenario was ever injected.
+// count returns how many seeds violated the property, and how many could have: all that finished with a verdict. A
+// seed in which no second client got the lock is one without an overlap. But nothing was tested if no seed exercised
+// the property, or if no fault of the scenario was ever injected.
 func (e *Envelope) count(row *campaign.Row) (violated, tested int) {
 	for _, p := range row.Properties {
-		if e.Property.Covers(p.Property) {
-			violated, tested = max(violated, p.Violated), max(tested, p.Violated+p.Holds)
+		if e.Property.Covers(p.Property) && !p.Untested() {
+			violated, tested = max(violated, p.Violated), max(tested, p.Violated+p.Holds+p.Unknown-p.GaveUp)
 		}
 	}
 	if len(row.Faults) > 0 && !slices.ContainsFunc(row.Faults, func(f tally.Fault) bool { return f.Struck > 0 }) {

@@ -82,7 +82,7 @@ func (e *envelopeCommand) bisect(cmd *cobra.Command, axis envelope.Axis) error {
 func sayConfidence(out io.Writer, probes []*envelope.Probe) {
 	if seeds, rate := envelope.Confidence(probes); seeds > 0 {
 		table.Wrap(out, "", "  ", fmt.Sprintf("confidence: a value that held may still fail in up to %s of runs "+
-			"(95 %% Wilson interval, %s that exercised the property); more --seeds narrow that",
+			"(95 %% Wilson interval, %s); more --seeds narrow that",
 			quantity.PercentUp(rate), quantity.Plural(seeds, "seed")))
 	}
 }
