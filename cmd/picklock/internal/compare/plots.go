@@ -46,15 +46,20 @@ type plot struct {
 	figure      *chart.Figure
 }
 
+// overloadNote must hold for any locks, since a user can name others.
+const overloadNote = "Throughput rises with the clients until the lock is always busy. A lock with a queue can then " +
+	"collapse: once the queue takes 200 ms, each waiter gives up just as its turn comes. A lock without a queue goes to " +
+	"whoever asks next. The rate of one that is marked unsafe can include grants that it should have refused."
+
 var experiments = []experiment{
 	{"contention", "2,4,8,16", measure.FairnessGrants, false, []plot{
-		{kind: "throughput", title: "Throughput", scale: chart.Linear},
-		{kind: "wait-p99", title: "Waiting"},
-		{kind: "requests", title: "Server requests"},
-		{kind: "jain", title: "Fairness"},
+		{kind: "throughput", title: "Throughput under contention", scale: chart.Linear},
+		{kind: "wait-p99", title: "Waiting under contention"},
+		{kind: "requests", title: "Server requests under contention"},
+		{kind: "jain", title: "Fairness under contention"},
 	}},
 	{"overload", "16,32,64,128", 0, true, []plot{
-		{kind: "throughput", title: "Impatient clients overload the lock", scale: chart.Linear},
+		{kind: "throughput", title: "Overload: callers give up after 200 ms", scale: chart.Linear, note: overloadNote},
 	}},
 }
 
@@ -77,14 +82,18 @@ func (c *command) drawPlots(cmd *cobra.Command, t *table, folder string) (all []
 		}
 		for _, p := range e.plots {
 			totals.XScale, totals.YScale = chart.Logarithmic, p.scale
-			if p.figure, err = totals.Draw(p.kind); err != nil {
+			p.figure, err = totals.Draw(p.kind)
+			if err != nil {
 				p.note = fmt.Sprintf("Not drawn: %v.", err)
 				cli.WriteLine(cmd.ErrOrStderr(), "note: ", fmt.Sprintf("%s/%s is not drawn: %v", e.scenario, p.kind, err))
-			} else if err := chart.WriteFigure(dir, p.kind, p.figure); err != nil {
-				return all, cli.Internal(err)
-			} else {
-				p.place = path.Join(e.scenario, p.kind)
+				all = append(all, p)
+				continue
 			}
+			// The form for print has only a short note. The page has the whole method.
+			if err := chart.WriteFigure(dir, p.kind, p.figure.ForPaper(paperWidth, p.title)); err != nil {
+				return all, cli.Internal(err)
+			}
+			p.place = path.Join(e.scenario, p.kind)
 			all = append(all, p)
 		}
 	}
