@@ -119,7 +119,7 @@ var exemptions = []exemption{
 	{
 		Limitation: Limitation{
 			"stale-session", "those of the session, if the lock states no deadline", "the expiry", untilAware,
-			"a lagging or partitioned ZooKeeper server goes on answering a client whose session has expired",
+			"a ZooKeeper server can still answer a client whose session is about to expire, or has expired",
 		},
 		manner: cutsShort, faults: []history.FaultKind{history.FaultStaleSession}, warning: "stale-session",
 		applies: func(tl *Timeline) bool { return !tl.ownDeadlines },

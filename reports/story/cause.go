@@ -150,6 +150,8 @@ func (w wording) ofData() string {
 		return w.say("%s expired at %s", v, e.Time) + w.elsewhere()
 	case cause.Lapsed:
 		return w.say("the lease that %s had stored ended at %s", w.Clause.Event.Node, w.To)
+	case cause.OldTimestamp:
+		return w.say("%s had stored that timestamp at %s, and had first sent it at %s", e, e.Time, w.Other.Sent)
 	case cause.ExpiredAtOnce:
 		return w.request(e) + " set an expiry that had already passed"
 	case cause.SessionExpired:
@@ -293,7 +295,7 @@ func (w wording) ofRequests() string {
 		return text + ", and left the key as it was"
 	case cause.Replied, cause.Unsuccessful:
 		return w.request(e) + " " + w.reply(e)
-	case cause.Read:
+	case cause.Read, cause.LostRace:
 		return w.say("before that, %s had got %s", w.request(e), w.value(e.Reply))
 	case cause.Delayed:
 		return w.say("that request was issued at %s, and its sender went on only at %s", e.Sent, w.To)

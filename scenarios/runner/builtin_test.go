@@ -2,6 +2,7 @@ package runner
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -21,13 +22,9 @@ const (
 
 func runBuiltIn(t *testing.T, lock, program, fault, more string) *Outcome {
 	t.Helper()
-	entry, err := Lookup(lock)
-	if err != nil {
-		t.Fatal(err)
-	}
 	s, err := scenarios.Parse("test.yaml", fmt.Appendf(nil,
 		"name: test\nserver: %s\nlock: {lease: 1s}\nclients: 2\nprogram: %s\nfaults: %q\nheal: 3s\nuntil: 5s\ngrace: 9s\n%s",
-		entry.Backend, program, fault, more))
+		backendOf(t, lock), program, fault, more))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -88,4 +85,64 @@ func TestCausesOfBuiltInLocks(t *testing.T) {
 			t.Errorf("%s, %s: there was no race of GETSETs", test.lock, test.fault)
 		}
 	}
+}
+
+// Each case has the name that 7f16eeb2 gave it, whose headline was not true.
+func TestCausesOfPublishedLocks(t *testing.T) {
+	const crashed = `{c1: [lock, work 2s, unlock], c2: [wait 1.2s, lock, work 500ms, unlock], ` +
+		`c3: [wait 1.2s, lock, work 500ms, unlock]}`
+	const getSet = "overlap/overwritten/getset"
+	for _, test := range []struct{ name, lock, program, faults, want, was string }{
+		{"race", "redis/getset", crashed, "crash c1 at 100ms", getSet, ""},
+		{
+			"both GETSETs win", "redis/getset", strings.ReplaceAll(crashed, "1.2s", "500ms"),
+			"clock timeserver step +30s on c2 after GET\ncrash c2 at 900ms\ncrash c3 at 900ms", "overlap/expired/clock", getSet,
+		},
+		{
+			"late GETSET", "redis/getset", `{c1: [lock, work 2s, unlock], c2: [wait 1.2s, lock, work 500ms, unlock], ` +
+				`c3: [wait 2.5s, lock, unlock]}`,
+			"crash c1 at 100ms\ndelay reply of c2>redis by 1200ms on c2 before GET", "overlap/expired/old-timestamp", getSet,
+		},
+		{
+			"data loss", "zk/fair-repaired", `{c1: [lock, work 2s, unlock], c2: [wait 50ms, lock, unlock], c3: [wait 1ms]}`,
+			"restart zookeeper empty at 200ms", "stuck/lost/server", "stuck/unknown/stuck",
+		},
+	} {
+		s, err := scenarios.Parse("test.yaml", fmt.Appendf(nil, "name: test\nserver: %s\nlock: {lease: 1s}\nclients: 3\n"+
+			"program: %s\nfaults: %q\nheal: 3s\nuntil: 30s\ngrace: 9s\nblack-box: true\nas-deployed: true\nnetwork: 1ms",
+			backendOf(t, test.lock), test.program, test.faults))
+		if err != nil {
+			t.Fatal(err)
+		}
+		choice, _ := mustRun(t, Setup{Scenario: s, Implementation: test.lock, Seed: 1, Trace: sim.Full}).Defect(nil)
+		entry := impl.KnownDefect{Name: test.was, Needs: "a fault", Signatures: cause.Unattributed}
+		if choice.Defect.Name != test.want || test.was != "" && accepted.Match(entry, choice.Defect) != accepted.Renamed {
+			t.Errorf("%s: the defect is %+v, want %s with the alias %q", test.name, choice.Defect, test.want, test.was)
+		}
+	}
+}
+
+// The fair lock swallows the error of any request, and that is one bug.
+func TestAcquireWithoutWriteBlamesOneLine(t *testing.T) {
+	const program = `{c1: [lock, work 2s, unlock], c2: [wait 50ms, lock, work 2s, unlock]}`
+	sites := map[string]bool{}
+	for _, fault := range []string{"lose request #1 of acquire of c1", "lose request #3 of acquire of c1"} {
+		o := runBuiltIn(t, "zk/fair", program, fault, "black-box: true\nas-deployed: true")
+		choice, _ := o.Defect(nil)
+		if sites[choice.Defect.Site()] = true; choice.Defect.Name != "overlap/unchecked/no-write" {
+			t.Errorf("%s: the defect is %q", fault, choice.Defect.Name)
+		}
+	}
+	if len(sites) != 1 || sites[""] {
+		t.Errorf("the blamed lines are %v, want one", sites)
+	}
+}
+
+func backendOf(t *testing.T, lock string) string {
+	t.Helper()
+	entry, err := Lookup(lock)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return entry.Backend
 }

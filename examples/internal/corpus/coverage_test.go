@@ -24,8 +24,10 @@ func TestEveryRuleHasARow(t *testing.T) {
 	for _, w := range scenarios.Warnings() {
 		warnings = append(warnings, string(w))
 	}
-	// Only the decoded data of a built-in lock shows these. TestCausesOfBuiltInLocks in package runner has their cases.
-	defects := slices.DeleteFunc(cause.Names(), func(name string) bool { return cause.Matches("errors/lost/*", name) })
+	// No twin avoids these, which are the server's doing. The tests of built-in locks in package runner have their cases.
+	defects := slices.DeleteFunc(cause.Names(), func(name string) bool {
+		return cause.Matches("errors/lost/* stuck/lost/*", name)
+	})
 	for _, table := range []struct {
 		kind  string
 		names []string

@@ -54,6 +54,10 @@ var checks = map[cause.Fact]func(claim) bool{
 			return x.Error == "" && slices.ContainsFunc(x.Args, isExpiry) && c.valueAfter(c.request, x.Args[1]) == nil
 		})
 	},
+	cause.OldTimestamp: func(c claim) bool {
+		return wrote(c.request, c.key, c.made.After, "") && c.other.Call == c.request.Call &&
+			c.other.Sent < c.request.Time && slices.Contains(c.other.Args, c.made.After.Data)
+	},
 	cause.SessionExpired: func(c claim) bool {
 		return c.request.Kind == evidence.Expired &&
 			(c.Value == nil && c.request.Client != "" || c.request == c.by && c.made.After == nil && c.made.Before.Ephemeral)
@@ -155,9 +159,16 @@ var checks = map[cause.Fact]func(claim) bool{
 		return slices.Contains(words(e), c.key) && e.Sent <= c.To && (e.Error != "" || e.Arrived == 0 || e.Arrived > c.To)
 	},
 	cause.Replied: func(c claim) bool { return isRequest(c.request) && c.request.Sent <= c.To },
-	cause.Read: func(c claim) bool {
-		return c.request.Kind == evidence.Executed && len(c.request.Changes) == 0 && c.request.Call == c.other.Call &&
-			slices.Contains(words(c.request), c.key) && c.request.Sent < c.other.Sent
+	cause.Read:    claim.read,
+	cause.LostRace: func(c claim) bool {
+		_, result := c.call(c.other)
+		triedAgain := c.any(func(e *evidence.Entry) bool {
+			return e.Call == c.other.Call && c.position(e) > c.position(c.other) && slices.Contains(words(e), c.key)
+		})
+		return c.read() && c.other == c.by && (result == nil || !won(result) || triedAgain) &&
+			slices.ContainsFunc(c.entries()[c.position(c.request):c.position(c.other)], func(e *evidence.Entry) bool {
+				return wrote(e, c.key, c.made.Before, "")
+			})
 	},
 	cause.Delayed: func(c claim) bool {
 		_, result := c.call(c.request)
@@ -242,6 +253,11 @@ var checks = map[cause.Fact]func(claim) bool{
 	},
 	cause.Preempted:  claim.wasPreempted,
 	cause.NeedsClock: func(c claim) bool { return c.Event.Fault.Kind.SetsClock() && c.log.WithoutClockFaults != nil },
+}
+
+func (c claim) read() bool {
+	return c.request.Kind == evidence.Executed && len(c.request.Changes) == 0 && c.request.Call == c.other.Call &&
+		slices.Contains(words(c.request), c.key) && c.request.Sent < c.other.Sent
 }
 
 func isExpiry(word string) bool {

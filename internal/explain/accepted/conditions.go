@@ -47,6 +47,10 @@ func keyWasSpelledOtherwise(f facts) bool { return f.Log.Qualified != nil || f.L
 func failedRelease(f facts) bool          { return f.Find(cause.Faulted, ledger.Release) != nil }
 func clockCleared(f facts) bool           { return f.ClockSuspected && !f.Has(cause.NeedsClock) }
 
+func clockChanged(f facts) bool {
+	return f.LastFault(f.Violation.To, impact.Impact.ChangesClock) != nil
+}
+
 func reclassified(f facts) bool { return formerClasses[f.Violation.Kind] != "" }
 
 // hadNoFinder is true of the causes that were not looked for in the runs of a built-in lock.
@@ -185,6 +189,8 @@ var (
 	afterErrorReply = where(cause.Deleted, func(f facts, c *clause) bool {
 		return f.Before(c.Request) != nil && f.Before(c.Request).Error != ""
 	})
+	overwrote      = cites(cause.Changed)
+	byGetSet       = where(cause.Changed, func(_ facts, c *clause) bool { return c.Request.Runs(c.Value.Key, "GETSET") })
 	wroteSameValue = where(cause.Changed, func(f facts, c *clause) bool {
 		return f.Presents(c.Request, c.Value.Previous) != ""
 	})

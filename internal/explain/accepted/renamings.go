@@ -34,7 +34,7 @@ var renamings = [...][]renaming{
 		{"stuck/leaked/* errors/handle/*", "errors/lost/* overlap/expired/*", decoded.and(refusedHolder)},
 		{zooKeeperPatterns, "overlap/*/*", takenForZooKeeper},
 		{"errors/pattern/stuck-handle", "errors/*/* stuck/*/*", decoded.and(violates(checker.KindErrors))},
-		{"stuck/asleep/no-retry", "stuck/unknown/*", cites(cause.Vanished).and(onZooKeeper)},
+		{"stuck/asleep/no-retry", "stuck/unknown/* stuck/lost/server", cites(cause.Vanished).and(onZooKeeper)},
 		{"overlap/outlived/renewal-ended", "overlap/outlived/not-renewed", tookKeyOver},
 		{"overlap/expired/inherited", "overlap/expired/* overlap/unrenewed/*", repeatedExpiry},
 		{"unknown overlap/outlived/* overlap/unlocked/lost", "overlap/outlived/*", besideOtherCall},
@@ -51,6 +51,15 @@ var renamings = [...][]renaming{
 		{"overlap/unlocked/refused", "overlap/unlocked/same-process", cites(cause.Replied)},
 		{"unknown overlap/unlocked/no-request overlap/unlocked/same-process", "overlap/*/*", workedInBackground},
 		{"unknown", "*/*/*", lockNamedByStore},
+
+		// These lasted until 7f16eeb2.
+		{"overlap/overwritten/getset", "overlap/overwritten/acquire overlap/expired/old-timestamp", byGetSet},
+		{"overlap/overwritten/acquire", "overlap/expired/old-timestamp", overwrote.and(not(byGetSet))},
+		{"overlap/deleted/acquire overlap/deleted/clean-up", "overlap/expired/old-timestamp", cites(cause.Deleted)},
+		{"overlap/expired/clock", "overlap/expired/old-timestamp", clockChanged},
+		{"overlap/overwritten/getset", "overlap/expired/clock", byGetSet.and(facts.BlamesServerClock)},
+		{"overlap/overwritten/acquire", "overlap/expired/clock", overwrote.and(not(byGetSet)).and(facts.BlamesServerClock)},
+		{"unknown stuck/asleep/no-reply stuck/asleep/no-request", "stuck/lost/server", always},
 	},
 	withSignatures: {
 		// Locks.

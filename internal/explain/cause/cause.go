@@ -108,7 +108,7 @@ func (d *Data) Explain(v checker.Violation) Cause {
 	}
 	var blamed *Clause
 	if c.Kind, blamed = d.name(c.Clauses); blamed != nil {
-		if c.Source = blamed.Source; !blamed.isAmbiguous() {
+		if c.Source = d.blamedLine(blamed); !blamed.isAmbiguous() {
 			c.Signature = d.signature(blamed)
 		}
 	}

@@ -52,6 +52,7 @@ const (
 	AmongEphemeral Fact = "among-ephemeral" // Value is a persistent node, and ephemeral ones existed at To
 	Reappeared     Fact = "reappeared"      // no client created Value or its Member, whose original Other had deleted
 	Unbalanced     Fact = "unbalanced"      // from Request on up to To, its thread changed Value's size by Count
+	OldTimestamp   Fact = "old-timestamp"   // Request wrote Value, a time that its call had first sent with Other
 	CounterFell    Fact = "counter-fell"    // Request found a counter below what Other had left it at
 )
 
@@ -87,6 +88,7 @@ const (
 const (
 	Replied       Fact = "replied"        // what Request had got by To: a reply, an error or nothing
 	Read          Fact = "read"           // Request read Value's key, and the same call then sent Other
+	LostRace      Fact = "lost-race"      // the same, but another client wrote in between, and Other won no lock
 	Delayed       Fact = "delayed"        // the call that had sent Request went on only at To
 	Silent        Fact = "silent"         // from From to To no request followed Request, or the invocation Event
 	Listened      Fact = "listened"       // Request began to listen after Value had removed the key or node

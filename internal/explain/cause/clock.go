@@ -1,11 +1,13 @@
 package cause
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/impact"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
@@ -38,6 +40,28 @@ func (a *analysis) clockAhead(b ledger.Breach) *history.Event {
 	return a.ClockFault(e.Time, e.Client, writer.Client)
 }
 
+// serverClockAhead is the step of a server's clock that made a value look expired as soon as it was written, so that a
+// rival replaced it and won; nil if there is none. The value has no TTL, and its writer had read the time before.
+func (a *analysis) serverClockAhead(b ledger.Breach) *history.Event {
+	e, old := b.Change.By, b.Change.Previous
+	if !b.Change.Exists() || old.IsNode() || old.Value.Deadline != 0 || !old.Writer.IsRequest() || !a.won(b.Change) {
+		return nil
+	}
+	dated := cmp.Or(a.Before(old.Writer), old.Writer).Sent
+	return a.LastFault(a.Result(e.Op).Time, func(i impact.Impact) bool {
+		forward := i.Kind == history.FaultClockStep && i.Cleared > i.To
+		return forward && i.OnServer && i.From >= dated && e.Time+i.Size() >= dated+a.header.Lease
+	})
+}
+
+// BlamesServerClock reports whether the facts need a fault of a clock, and that clock is no client's.
+func (f Facts) BlamesServerClock() bool {
+	c := f.Find(NeedsClock)
+	return c != nil && f.LastEvent(f.Violation.To, func(e *history.Event) bool {
+		return e.ByClient() && e.Node == c.Event.Node
+	}) == nil
+}
+
 // shapeOf is what happened to the data in some clauses, without clients, times or values.
 func shapeOf(clauses []Clause) string {
 	var parts []string
@@ -46,7 +70,7 @@ func shapeOf(clauses []Clause) string {
 			parts = append(parts, string(c.Fact)+"/"+string(c.Role))
 		}
 	}
-	return strings.Join(parts, " ")
+	return strings.Join(slices.Compact(parts), " ")
 }
 
 func (d *Data) needsClocks(shape string) bool {

@@ -292,7 +292,7 @@ func (a *analysis) replaced(b ledger.Breach) []Clause {
 			}
 		}
 	}
-	return slices.Concat(a.changed(b.Change), a.ownerOf(b), a.acquired(b))
+	return slices.Concat(a.changed(b.Change), a.ownerOf(b), a.replacedByRival(b), a.acquired(b))
 }
 
 func (a *analysis) unwritten(b ledger.Breach) []Clause {
@@ -369,7 +369,11 @@ func (a *analysis) changed(v *ledger.Version) []Clause {
 		(c.Role == ledger.Release && v.Writer != v.By || c.Role == ledger.Acquire && a.followsGrant(v)) {
 		c.Role = ledger.Renewal
 	}
-	return slices.Concat([]Clause{c}, a.prior(v), a.faultsOf(v.By, v.By.Time))
+	prior := a.prior(v)
+	if race := a.lostRace(v); race != nil {
+		prior = append(ledger.Filter(prior, func(x Clause) bool { return x.Fact != Read }), *race)
+	}
+	return slices.Concat([]Clause{c}, prior, a.faultsOf(v.By, v.By.Time))
 }
 
 // followsGrant reports whether the call of a job that made a version had won a lease of that key by another command or
@@ -404,9 +408,13 @@ func (a *analysis) ownerOf(b ledger.Breach) []Clause {
 	if clauses := a.token(e, b.Change.Previous, b.Holder); clauses != nil {
 		return clauses
 	}
-	if a.RoleOf(e) == ledger.Acquire {
-		a.suspect(a.clockAhead(b), e)
+	if a.RoleOf(e) != ledger.Acquire {
+		return nil
 	}
+	if old := a.oldTimestamp(b); old != nil {
+		return old
+	}
+	a.suspect(cmp.Or(a.clockAhead(b), a.serverClockAhead(b)), e)
 	return nil
 }
 

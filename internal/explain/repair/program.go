@@ -16,6 +16,8 @@ type Program struct {
 	language string
 	// ownFix replaces the fix that the name has.
 	ownFix string
+	// facts is nil for a program that is known only by its declarations.
+	facts *cause.Facts
 }
 
 // traits is a set of things that are true of a program. observe.go finds those that a run shows.
@@ -118,7 +120,7 @@ func Declared(name string, s *subject.Subject, zooKeeper bool) Program {
 	return Program{
 		subject.Table[traits]{Lock: ofLock, Job: ofJob, Loop: ofLoop}.For(s) | inGo.when(!guest) |
 			inPython.when(language == "python") | onZooKeeper.when(zooKeeper) | onRedis.when(!zooKeeper),
-		language, "",
+		language, "", nil,
 	}
 }
 
@@ -133,7 +135,7 @@ func Observed(f cause.Facts) Program {
 		p.traits |= ofClause(f, &f.Clauses[i])
 	}
 	p.traits |= ofIdleLoops(f)
-	p.ownFix = cmp.Or(raceFix(f), connectionFix(f))
+	p.ownFix, p.facts = cmp.Or(raceFix(f), connectionFix(f)), &f
 	return p
 }
 

@@ -33,6 +33,8 @@ func Of(name string) *Repair {
 // [Program.spell] in brackets.
 type step struct {
 	needs traits
+	// shown is a further condition on the facts of a run; nil = none.
+	shown func(cause.Facts) bool
 	text  string
 	// extra steps follow the first other one that fits.
 	extra bool
@@ -44,6 +46,13 @@ func on(needs traits, text string) step   { return step{needs: needs, text: text
 func otherwise(text string) step          { return on(0, text) }
 func only(text string) []step             { return []step{otherwise(text)} }
 func also(needs traits, text string) step { return step{needs: needs, text: text, extra: true} }
+
+// given is a step that only a run can justify.
+func given(shown func(cause.Facts) bool, text string) step { return step{shown: shown, text: text} }
+
+func (p Program) suits(s step) bool {
+	return p.has(s.needs) && (s.shown == nil || p.facts != nil && s.shown(*p.facts))
+}
 
 func (s step) fixes(m cause.Mistake) step {
 	s.mistake = m
@@ -58,7 +67,7 @@ func MistakeOf(name string, f cause.Facts) cause.Mistake {
 	}
 	p := Observed(f)
 	for _, s := range r.steps {
-		if p.has(s.needs) {
+		if p.suits(s) {
 			return s.mistake
 		}
 	}
@@ -76,7 +85,7 @@ func (p Program) Fix(name string) string {
 	}
 	for _, s := range r.steps {
 		switch {
-		case !p.has(s.needs), p.has(builtIn) && option.MatchString(s.text):
+		case !p.suits(s), p.has(builtIn) && option.MatchString(s.text):
 		case text == "" && !s.extra:
 			text = s.text
 		case text != "" && s.extra:

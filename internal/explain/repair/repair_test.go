@@ -56,7 +56,8 @@ func TestEveryPatternFitsAName(t *testing.T) {
 func TestEveryStepCanBeChosen(t *testing.T) {
 	for _, r := range table {
 		for i, s := range r.steps {
-			if !s.extra && slices.ContainsFunc(r.steps[:i], func(earlier step) bool { return s.needs.has(earlier.needs) }) {
+			hides := func(earlier step) bool { return s.needs.has(earlier.needs) && earlier.shown == nil }
+			if !s.extra && slices.ContainsFunc(r.steps[:i], hides) {
 				t.Errorf("%s: an earlier step hides %q", r.names, s.text)
 			}
 		}

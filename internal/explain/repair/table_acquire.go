@@ -8,6 +8,8 @@ var acquireRepairs = []Repair{
 		"overlap/overwritten/acquire overlap/overwritten/getset stuck/leaked/clobbered leader/changed/taken",
 		[]step{
 			on(setOnlyTTL, "Set the TTL only if the lock was taken, in the same request: SET key token NX PX ttl."),
+			given(sawOtherValue, "The acquire has read the holder's value, and replaces it all the same. If it took that "+
+				"for expired, check the time that an attempt stores and how it is compared. Or let the server end the lock."),
 			on(afterRefusal, "Do not write to the [key] after the acquire was refused. Skip the work or try again, and "+
 				"let a dead holder's lock expire."),
 			on(onZooKeeper, "Take the lock by creating an ephemeral node, which fails if it exists, and do not write "+

@@ -125,6 +125,12 @@ var leaseRepairs = []Repair{
 		"The TTL runs from the execution of the request, and its reply can take any time.",
 	},
 	{
+		"overlap/expired/old-timestamp",
+		only("Compute the stored time anew for each write, and not once before the wait. End the hold a lease after " +
+			"that time, and fail the attempt if that has passed."),
+		"Rivals go by the stored time. If it is older than the write, they take over before the holder's lease has ended.",
+	},
+	{
 		"overlap/expired/session",
 		[]step{
 			on(onZooKeeper, "End the hold when the server has not answered for the session timeout that it granted, "+
@@ -140,6 +146,8 @@ var leaseRepairs = []Repair{
 			on(onZooKeeper, "Measure durations on the monotonic clock, and let the session end a dead holder's lock."),
 			on(relativeTTL, "Measure the lease on the monotonic clock, and leave a margin for the drift of the "+
 				"server's clock."),
+			given(serverClockStepped, "The clock that decides expiry is a server's. Let it only slew, and have the resource "+
+				"check a fencing token."),
 			otherwise("Decide expiry by the server's clock, with a relative TTL or its TIME, and never by a client's."),
 		},
 		"Wall clocks differ between machines, and can jump.",
@@ -171,7 +179,9 @@ var leaseRepairs = []Repair{
 		[]step{
 			on(onRedis, "Sync every write to disk, or keep a restarted server out of service for one lease; and do not "+
 				"let it evict lock keys."),
+			otherwise("Keep the servers' data on durable disks. After a loss, restart all clients: a server refuses those " +
+				"that have seen later transactions than it has."),
 		},
-		"A server that has lost the key grants the lock again.",
+		"A server that has lost its data grants the lock again, and notifies no waiter.",
 	},
 }
