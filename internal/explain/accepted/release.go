@@ -26,7 +26,7 @@ var additions = [][]string{
 	{},                                   // 0f9f2e40
 	{"extremes"},                         // 136acdfb
 	{"steps", "job-steps", "loop-steps"}, // 4511a4a1 and 2dcf3828
-	{ // 09924f68, 821d2c2b, ca5355ba and 51a622b8
+	{ // 09924f68, 821d2c2b, ca5355ba, 51a622b8 and 7f16eeb2
 		"cluster-down", "empty-directory", "missed-timeout", "refused-writes", "removed-node", "replica-partition",
 		"sequence-overflow", "job-replica-partition", "job-sequence-overflow", "loop-replica-partition",
 		"loop-sequence-overflow",
