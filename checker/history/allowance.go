@@ -49,6 +49,8 @@ type Checks struct {
 	Nodes bool `json:"nodes,omitzero"`
 	// NoLockKey says that the lock keys of a job or a loop were neither declared nor proved.
 	NoLockKey bool `json:"no_lock_key,omitzero"`
+	// AsDeployed says that the clients assumed no deadline, as in the table of "picklock compare", which excuses nothing.
+	AsDeployed bool `json:"as_deployed,omitzero"`
 	// LongestLease is that of a further lock of a job or a loop, if it is longer than the lease of the header.
 	LongestLease time.Duration `json:"longest_lease,omitzero"`
 }

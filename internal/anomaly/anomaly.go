@@ -2,9 +2,9 @@
 // whether the resource accepted a stale write or refused a rightful one, and whether the lock stayed stuck after the
 // faults.
 //
-// It excuses nothing, since it does not know which faults there were or what the lock promises. It reads only the
-// clients' calls and the resource's log, and shares no rule with package checker. That makes it a second opinion on
-// that package, and the check behind the table of "picklock compare".
+// It excuses nothing, since it does not know what the lock promises. It reads the clients' calls and the resource's
+// log, and for linearizability also when the servers could expire a hold. It shares no rule with package checker. That
+// makes it a second opinion on that package, and the check behind the table of "picklock compare".
 package anomaly
 
 import (
@@ -49,8 +49,8 @@ type Report struct {
 	// Fenced says that the resource rejected a write, and CutShort that a hold had ended before its client released it.
 	Fenced, CutShort bool
 
+	history *history.History
 	calls   *calls
-	lease   time.Duration
 	permits int
 }
 
@@ -59,8 +59,7 @@ func Check(h *history.History) Report {
 	calls := readCalls(h)
 	permits := max(h.Header.Permits, 1)
 	report := Report{
-		ContendedUntil: calls.contendedUntil, CutShort: calls.cutShort, calls: calls, lease: h.Header.Lease,
-		permits: permits,
+		ContendedUntil: calls.contendedUntil, CutShort: calls.cutShort, history: h, calls: calls, permits: permits,
 	}
 	report.LongestOverlap = longestOverlap(calls.holds, permits)
 	if permits > 1 { // the holders of a semaphore write in any order
@@ -93,8 +92,31 @@ func CheckWithLateService(h *history.History) Report {
 	return report
 }
 
-func (r *Report) has(kind Kind) bool {
-	return slices.ContainsFunc(r.Anomalies, func(a Anomaly) bool { return a.Kind == kind })
+// Find returns the anomaly of a kind, or nil.
+func (r *Report) Find(kind Kind) *Anomaly {
+	i := slices.IndexFunc(r.Anomalies, func(a Anomaly) bool { return a.Kind == kind })
+	if i < 0 {
+		return nil
+	}
+	return &r.Anomalies[i]
+}
+
+func (r *Report) has(kind Kind) bool { return r.Find(kind) != nil }
+
+// OverlapBehind returns the overlap from which a stale write follows: its writer still relied on the lock when a later
+// holder was granted it. It is nil if the writer's hold had ended by then, so that only the write was late.
+func (r *Report) OverlapBehind(stale Anomaly) *Anomaly {
+	writer := slices.IndexFunc(r.calls.holds, func(h *hold) bool { return h.grant.Index == stale.Events[0].Index })
+	if writer < 0 {
+		return nil
+	}
+	for i := writer + 1; i < len(r.calls.holds); i++ {
+		first, later := r.calls.holds[writer], r.calls.holds[i]
+		if first.competesWith(later) && first.end.order > at(later.grant).order {
+			return overlapOfLast(r.calls.holds[:i+1])
+		}
+	}
+	return nil
 }
 
 // findStaleWrite reads the resource's log. Say c1 sends a write and is paused, and c2 then acquires and writes. If the

@@ -11,7 +11,7 @@ import (
 )
 
 // Linearizability is the second verdict on a history with an overlap. Mutual exclusion asks whether two clients relied
-// on the lock at once. This asks whether one sequential lock, whose lease may run out, can have given their grants.
+// on the lock at once. This asks whether one sequential lock, whose holds can expire, can have given their grants.
 type Linearizability struct {
 	// Checked is false without an overlap or a lease, for semaphores, readers and several keys, and if the search was
 	// too large.
@@ -20,14 +20,10 @@ type Linearizability struct {
 	Violation *Anomaly
 }
 
-const (
-	// A lease may end early by one part in so many, through drift, rounding or a margin.
-	leaseMargin = 20
-	// mostSteps bounds the search, which grows exponentially with the number of clients that wait for several leases.
-	mostSteps = 200_000
-)
+// mostSteps bounds the search, which grows exponentially with the number of clients that wait for several leases.
+const mostSteps = 200_000
 
-// Linearizability has Porcupine check the grants against the model of a lock with a lease.
+// Linearizability has Porcupine check the grants against the model of a lock whose holds can expire.
 func (r *Report) Linearizability() Linearizability {
 	holds, checked := r.illegalGrants()
 	if holds == nil {
@@ -39,14 +35,10 @@ func (r *Report) Linearizability() Linearizability {
 // illegalGrants returns the holds up to the first grant that is not linearizable, or nil if there is none.
 func (r *Report) illegalGrants() (holds []*hold, checked bool) {
 	isShared := func(h *hold) bool { return h.call.Read || h.call.Keys != "" }
-	if !r.has(Overlap) || r.lease <= 0 || r.permits > 1 || slices.ContainsFunc(r.calls.holds, isShared) {
+	if !r.has(Overlap) || r.history.Header.Lease <= 0 || r.permits > 1 || slices.ContainsFunc(r.calls.holds, isShared) {
 		return nil, false
 	}
-	// A renewal or a re-entry can revive an expired hold, but the calls do not show when its lease began.
-	holds = slices.DeleteFunc(slices.Clone(r.calls.holds), func(h *hold) bool {
-		return h.grant.F == history.Renew || h.grant.F == history.Extend || h.grant.Count > 1
-	})
-	model, steps := r.leasedLock(), 0
+	model, steps := r.expiringLock(), 0
 	step := model.Step
 	model.Step = func(state, input, output any) (bool, any) {
 		steps++
@@ -55,38 +47,94 @@ func (r *Report) illegalGrants() (holds []*hold, checked bool) {
 		}
 		return step(state, input, output)
 	}
-	holds = untilFirstIllegal(model, holds)
+	holds = untilFirstIllegal(model, withoutRevived(r.calls.holds))
 	if steps > mostSteps {
 		return nil, false
 	}
 	return holds, true
 }
 
-// leaseState is the holder of a lock, and the earliest time of the next grant.
-type leaseState struct {
-	holder *hold
-	free   time.Duration
+// withoutRevived leaves out the expired holds that a renewal or a re-acquire has revived, since those are no grants.
+func withoutRevived(holds []*hold) []*hold {
+	return slices.DeleteFunc(slices.Clone(holds), func(h *hold) bool {
+		return h.grant.F == history.Renew || h.grant.F == history.Extend || h.grant.Count > 1
+	})
 }
 
-// leasedLock is the sequential specification of a lock that may end a hold after its lease. Say c1 is granted the lock
-// at 1 s with a lease of 10 s. A grant to c2 at 12 s is legal although c1 still works, and a grant at 2 s is not.
-//
-// The model sees no renewal, so it accepts any grant after the first lease of a hold.
-func (r *Report) leasedLock() porcupine.Model {
+// expiringState is the holder of a lock with its expiry. Without a holder, the time is that of the release.
+type expiringState struct {
+	holder *hold
+	expiry Expiry
+}
+
+// expiringLock is the sequential specification of a lock whose holds can expire. Say c1 is granted the lock at 1 s, and
+// its hold can expire at 11 s. A grant to c2 at 12 s is legal although c1 still works, and a grant at 2 s is not.
+func (r *Report) expiringLock() porcupine.Model {
+	servers := readServerEvents(r.history)
 	return porcupine.Model{
-		Init: func() any { return leaseState{} },
+		Init: func() any { return expiringState{} },
 		Step: func(state, input, _ any) (bool, any) {
-			s, op := state.(leaseState), input.(operation)
+			s, op := state.(expiringState), input.(operation)
 			switch {
 			case !op.release:
-				begins, lease := max(s.free, op.hold.request.Time), cmp.Or(op.hold.grant.Lease, r.lease)
-				return begins <= op.hold.grant.Time, leaseState{op.hold, begins + lease - lease/leaseMargin}
+				granted := max(s.expiry.Time, op.hold.request.Time)
+				if granted > op.hold.grant.Time {
+					return false, s
+				}
+				lease := cmp.Or(op.hold.grant.Lease, r.history.Header.Lease)
+				return true, expiringState{op.hold, servers.expiryOf(op.hold, granted, lease)}
 			case s.holder == op.hold:
-				return true, leaseState{free: min(s.free, r.freedAt(op.hold))}
+				return true, expiringState{expiry: Expiry{Time: min(s.expiry.Time, r.freedAt(op.hold))}}
 			}
-			return true, s // its lease had run out, and the lock has passed on
+			return true, s // it had expired, and the lock has passed on
 		},
 	}
+}
+
+// ExpiryIn returns the expiry that decides the second verdict on an overlap. If the overlap is linearizable, that is
+// the expiry by which the lock has passed on. Otherwise it is the one that the last grant should have waited for.
+func (r *Report) ExpiryIn(overlap Anomaly) (expiry Expiry, found bool) {
+	if _, checked := r.illegalGrants(); !checked {
+		return expiry, false
+	}
+	model := r.expiringLock()
+	result, info := porcupine.CheckOperationsVerbose(model, operationsOf(withoutRevived(r.holdsUntil(overlap))), 0)
+	var expiries []Expiry // of the holds that overlap, in the order in which the lock has granted them
+	state := model.Init()
+	for _, step := range longestLinearization(info) {
+		_, state = model.Step(state, step.Input, nil)
+		op := step.Input.(operation)
+		isGrant := func(e history.Event) bool { return e.Index == op.hold.grant.Index }
+		if !op.release && slices.ContainsFunc(overlap.Events, isGrant) {
+			expiries = append(expiries, state.(expiringState).expiry)
+		}
+	}
+	deciding := len(expiries) - 1
+	if result == porcupine.Ok {
+		deciding--
+	}
+	if deciding < 0 {
+		return expiry, false
+	}
+	return expiries[deciding], true
+}
+
+// holdsUntil returns the holds up to the last grant of an overlap.
+func (r *Report) holdsUntil(overlap Anomaly) []*hold {
+	last := overlap.Events[len(overlap.Events)-1].Index
+	return slices.DeleteFunc(slices.Clone(r.calls.holds), func(h *hold) bool { return h.grant.Index > last })
+}
+
+// longestLinearization prefers the order of the grants among equally long ones, which Porcupine takes from a map.
+func longestLinearization(info porcupine.LinearizationInfo) []porcupine.Operation {
+	all := slices.Concat(info.PartialLinearizationsOperations()...)
+	if len(all) == 0 {
+		return nil
+	}
+	return slices.MinFunc(all, func(a, b []porcupine.Operation) int {
+		byReturn := func(x, y porcupine.Operation) int { return cmp.Compare(x.Return, y.Return) }
+		return cmp.Or(len(b)-len(a), slices.CompareFunc(a, b, byReturn))
+	})
 }
 
 // freedAt is the earliest time at which a hold can have freed the lock within its lease.

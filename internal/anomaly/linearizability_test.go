@@ -96,9 +96,9 @@ func TestVisualizeShowsTheViolatedModel(t *testing.T) {
 		var page strings.Builder
 		report := Check(&leased().lock(10, 1).lock(second, 2).History)
 		err := report.Visualize(&page)
-		if err != nil || strings.Contains(page.String(), "whose lease cannot end") != showsLease ||
-			!strings.Contains(page.String(), "held by") {
-			t.Errorf("a second grant at %d: the page has the wrong model, or %v", second, err)
+		if err != nil || strings.Contains(page.String(), "held by ; ") != showsLease ||
+			!strings.Contains(page.String(), `"Tag":"server"`) {
+			t.Errorf("a second grant at %d: the page has the wrong model or no expiry, or %v", second, err)
 		}
 	}
 }

@@ -11,10 +11,10 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// Visualize writes Porcupine's page of an overlap, up to its grant. The model is the lock with a lease if the history
-// is not linearizable, and otherwise that of mutual exclusion.
+// Visualize writes Porcupine's page of an overlap, up to its grant. The model is the lock whose holds can expire if the
+// history is not linearizable, and otherwise that of mutual exclusion. A row for the server has the deciding expiry.
 func (r *Report) Visualize(w io.Writer) error {
-	model := r.leasedLock()
+	model := r.expiringLock()
 	holds, _ := r.illegalGrants()
 	if holds == nil {
 		model = lockModel(r.permits)
@@ -37,7 +37,41 @@ func (r *Report) Visualize(w io.Writer) error {
 		operations[i].ClientId = slices.Index(processes, operations[i].Input.(operation).hold.grant.Process)
 	}
 	_, info := porcupine.CheckOperationsVerbose(model, operations, 0)
+	if expiry, found := r.ExpiryIn(*overlapOfLast(holds)); found {
+		info.AddAnnotations([]porcupine.Annotation{r.annotationOf(expiry)})
+	}
 	return porcupine.Visualize(model, info, w)
+}
+
+// annotationOf places an expiry before the first event that is not earlier.
+func (r *Report) annotationOf(expiry Expiry) porcupine.Annotation {
+	events := r.history.Events
+	order := at(&events[len(events)-1]).order + 1
+	for i := range events {
+		if events[i].Time >= expiry.Time {
+			order = at(&events[i]).order - 1
+			break
+		}
+	}
+	return porcupine.Annotation{Tag: "server", Start: order, Description: expiry.String()}
+}
+
+// String says when the hold can expire.
+func (x Expiry) String() string {
+	lease := x.Node + "'s lease"
+	switch {
+	case x.Never:
+		return x.Node + "'s session did not expire"
+	case x.OfSession:
+		return fmt.Sprintf("%s's session expired at %.3f s", x.Node, x.Time.Seconds())
+	case x.Renewed:
+		lease = x.Node + "'s renewed lease"
+	}
+	text := fmt.Sprintf("%s could expire from %.3f s on", lease, x.Time.Seconds())
+	if x.ClockStepped {
+		text += ", since the server's clock was stepped"
+	}
+	return text
 }
 
 func (op operation) String() string {
@@ -52,11 +86,11 @@ func (op operation) String() string {
 }
 
 func describeState(state any) string {
-	if s, leased := state.(leaseState); leased {
+	if s, expires := state.(expiringState); expires {
 		if s.holder == nil {
-			return fmt.Sprintf("free from %.3f s", s.free.Seconds())
+			return fmt.Sprintf("free from %.3f s", s.expiry.Time.Seconds())
 		}
-		return fmt.Sprintf("held by %s, whose lease cannot end before %.3f s", s.holder.grant.Node, s.free.Seconds())
+		return fmt.Sprintf("held by %s; %s", s.holder.grant.Node, s.expiry)
 	}
 	var names []string
 	for _, h := range state.([]*hold) {

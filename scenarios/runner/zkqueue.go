@@ -180,6 +180,9 @@ func (q *queue) request(e zookeeper.Executed, op string, owner *client) {
 	if e.Err != zookeeper.OK {
 		event.Error = e.Err.String()
 	}
+	if checks := q.recorder.history.Header.Checks; checks != nil && checks.AsDeployed {
+		event.Session = e.Session
+	}
 	if owner == nil {
 		owner = q.sessions[e.Session]
 	}

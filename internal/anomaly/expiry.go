@@ -1,0 +1,165 @@
+package anomaly
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+)
+
+const (
+	// A lease may end early by one part in so many, through drift, rounding or a margin.
+	leaseMargin = 20
+	never       = time.Duration(math.MaxInt64)
+)
+
+// Expiry is the earliest time at which a server can have ended a hold by its own rules. A lost key is no expiry.
+type Expiry struct {
+	// Node is the holder's machine.
+	Node string
+	// Time is meaningless if Never is set, which says that the hold's session did not expire.
+	Time  time.Duration
+	Never bool
+	// OfSession says that the hold ends with a ZooKeeper session. Otherwise it ends with its lease, which Renewed says
+	// was renewed, and ClockStepped that a forward step of the server's clock shortened it.
+	OfSession, Renewed, ClockStepped bool
+}
+
+// serverEvents are those that decide when a hold can expire.
+type serverEvents struct {
+	// requests are those that the servers executed, by the client's machine.
+	requests   map[string][]*history.Event
+	clockSteps []*history.Event
+	// servers names the independent servers. A single one has the name "".
+	servers []string
+	// ephemeral says that the lock has created an ephemeral node, so that its holds have no lease of their own.
+	ephemeral bool
+	// known has the expiries that Porcupine's search has asked for before.
+	known map[grantTime]Expiry
+}
+
+type grantTime struct {
+	hold *hold
+	time time.Duration
+}
+
+func readServerEvents(h *history.History) *serverEvents {
+	s := &serverEvents{requests: map[string][]*history.Event{}, known: map[grantTime]Expiry{}}
+	for i := range h.Events {
+		e := &h.Events[i]
+		if e.F == history.LeaseClock && e.Fault != nil && e.Fault.Kind == history.FaultClockStep {
+			s.clockSteps = append(s.clockSteps, e)
+		}
+		if e.F != history.Request {
+			continue
+		}
+		s.requests[e.Node] = append(s.requests[e.Node], e)
+		if !slices.Contains(s.servers, e.Server) {
+			s.servers = append(s.servers, e.Server)
+		}
+		s.ephemeral = s.ephemeral || slices.ContainsFunc(lockKeysOf(e), func(k history.KeyState) bool { return k.Ephemeral })
+	}
+	return s
+}
+
+func lockKeysOf(request *history.Event) []history.KeyState {
+	if request.Effect == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(request.Effect.Keys), func(k history.KeyState) bool { return k.Aside })
+}
+
+// expiryOf is the expiry of a hold, if the server granted it at a certain time.
+func (s *serverEvents) expiryOf(h *hold, granted, lease time.Duration) Expiry {
+	x, known := s.known[grantTime{h, granted}]
+	if known {
+		return x
+	}
+	x = Expiry{Node: h.grant.Node, Time: s.sessionExpiry(h, granted), OfSession: true}
+	x.Never = x.Time == never
+	if !s.ephemeral {
+		if leased := s.leaseExpiry(h, granted, lease); leased.Time <= x.Time {
+			x = leased
+		}
+	}
+	s.known[grantTime{h, granted}] = x
+	return x
+}
+
+// sessionExpiry looks for the end of the session in which the holder sent its last request before the grant. Say c1
+// restarts and acquires in a new session. The expiry of its former session then does not end that hold. If the history
+// names no session, any session of the machine counts.
+func (s *serverEvents) sessionExpiry(h *hold, granted time.Duration) time.Duration {
+	var session int64
+	requests := s.requests[h.grant.Node]
+	for _, e := range requests {
+		if e.Index < h.grant.Index && e.Command != "expire" && e.Command != "closeSession" {
+			session = cmp.Or(e.Session, session)
+		}
+	}
+	for _, e := range requests {
+		if e.Command == "expire" && e.Time >= granted && (session == 0 || e.Session == session) {
+			return e.Time
+		}
+	}
+	return never
+}
+
+// leaseExpiry is when the holder is left without a majority of the servers. Say c1 has written to two of three servers.
+// Its hold can then expire as soon as its lease ends on one of the two.
+func (s *serverEvents) leaseExpiry(h *hold, granted, lease time.Duration) Expiry {
+	var all []Expiry
+	for _, server := range s.servers {
+		wrote := func(e *history.Event) bool {
+			return e.Server == server && e.Index > h.request.Index && e.Index < h.grant.Index
+		}
+		if slices.ContainsFunc(s.requests[h.grant.Node], wrote) {
+			all = append(all, s.leaseExpiryOn(server, h, granted, lease))
+		}
+	}
+	if all == nil { // as when a release has handed the lock over
+		return s.leaseExpiryOn("", h, granted, lease)
+	}
+	slices.SortStableFunc(all, func(a, b Expiry) int { return cmp.Compare(a.Time, b.Time) })
+	majority := len(s.servers)/2 + 1
+	return all[max(len(all)-majority, 0)]
+}
+
+// leaseExpiryOn follows a lease on one server. Say c1 is granted 10 s at 1 s, and renews them at 4 s. Its lease then
+// ends at 14 s, or at 11 s if the server's clock is stepped forward by 3 s after the renewal. A renewal that comes after
+// the end has no effect.
+func (s *serverEvents) leaseExpiryOn(server string, h *hold, granted, lease time.Duration) Expiry {
+	guaranteed := lease - lease/leaseMargin
+	x := Expiry{Node: h.grant.Node, Time: granted + guaranteed}
+	events := slices.Concat(s.requests[h.grant.Node], s.clockSteps)
+	slices.SortFunc(events, func(a, b *history.Event) int { return cmp.Compare(a.Index, b.Index) })
+	for _, e := range events {
+		switch {
+		case e.Time <= granted: // the step that has ended the previous hold does not end this one too
+		case e.Time > x.Time:
+			return x
+		case e.F == history.LeaseClock:
+			ofAnotherServer := server != "" && e.Node != server && slices.Contains(s.servers, e.Node)
+			if !ofAnotherServer {
+				x.Time, x.ClockStepped = max(e.Time, x.Time-e.Wait), true
+			}
+		case e.Server == server && e.Time <= h.end.time:
+			if until := min(renewedUntil(e), e.Time+guaranteed); until > x.Time {
+				x.Time, x.Renewed, x.ClockStepped = until, e.Index > h.grant.Index, false
+			}
+		}
+	}
+	return x
+}
+
+// renewedUntil is the end of the longest TTL that a request has set on an existing lock key, or 0.
+func renewedUntil(request *history.Event) (until time.Duration) {
+	for _, k := range lockKeysOf(request) {
+		if k.Leased && !k.Created {
+			until = max(until, k.Expires)
+		}
+	}
+	return until
+}

@@ -1,0 +1,123 @@
+package anomaly
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+)
+
+func machine(p int) string { return fmt.Sprint("c", p) }
+
+func (s *script) request(at time.Duration, p int, e history.Event, keys ...history.KeyState) *script {
+	e.Node, e.Effect = machine(p), &history.Effect{Keys: keys}
+	return s.add(at, history.ProcessServer, history.Info, history.Request, e)
+}
+
+// take is an acquire that sets a key on each of the servers.
+func (s *script) take(at time.Duration, p int, servers ...string) *script {
+	s.ask(at, p)
+	for _, server := range servers {
+		s.request(at, p, history.Event{Server: server}, history.KeyState{Created: true, Leased: true, Expires: at + 100})
+	}
+	return s.granted(at, p)
+}
+
+func (s *script) prolong(at time.Duration, p int, ttl time.Duration, servers ...string) *script {
+	for _, server := range servers {
+		s.request(at, p, history.Event{Server: server}, history.KeyState{Leased: true, Expires: at + ttl})
+	}
+	return s
+}
+
+func (s *script) step(at, by time.Duration, server string) *script {
+	e := history.Event{Node: server, Wait: by, Fault: &history.Fault{Kind: history.FaultClockStep}}
+	return s.add(at, history.ProcessFault, history.Info, history.LeaseClock, e)
+}
+
+func (s *script) enqueue(at time.Duration, p int, session int64) *script {
+	node := history.KeyState{Created: true, Ephemeral: true}
+	return s.ask(at, p).request(at, p, history.Event{Command: "create", Session: session}, node).granted(at, p)
+}
+
+func (s *script) expire(at time.Duration, p int, session int64) *script {
+	return s.request(at, p, history.Event{Command: "expire", Session: session})
+}
+
+func TestExpiries(t *testing.T) {
+	const one = ""
+	held := func() *script { return leased().take(10, 1, one) }
+	onThree := func(servers ...string) *script {
+		return leased().take(1, 3, "a", "b", "c").unlock(2, 3).take(10, 1, servers...)
+	}
+	lease := func(at time.Duration) Expiry { return Expiry{Node: "c1", Time: at} }
+	renewed := func(at time.Duration) Expiry { return Expiry{Node: "c1", Time: at, Renewed: true} }
+	stepped := func(at time.Duration) Expiry { return Expiry{Node: "c1", Time: at, ClockStepped: true} }
+	session := func(at time.Duration) Expiry {
+		return Expiry{Node: "c1", Time: at, OfSession: true, Never: at == never}
+	}
+	dataKey := history.KeyState{Leased: true, Expires: 160, Aside: true}
+	for _, test := range []struct {
+		name         string
+		run          *script
+		linearizable bool
+		want         Expiry
+	}{
+		{"a renewed key after 1.3 leases", held().prolong(60, 1, 100, one).lock(140, 2), false, renewed(155)},
+		{"a lease after the renewal", held().prolong(60, 1, 100, one).lock(155, 2), true, renewed(155)},
+		{"two renewals", held().prolong(60, 1, 100, one).prolong(150, 1, 100, one).lock(200, 2), false, renewed(245)},
+		{"a renewal after the end", held().prolong(106, 1, 100, one).lock(140, 2), true, lease(105)},
+		{"a shorter renewal", held().prolong(60, 1, 70, one).lock(140, 2), true, renewed(130)},
+		{"a rival's renewal", held().prolong(60, 3, 100, one).lock(140, 2), true, lease(105)},
+		{"a TTL on other data", held().request(60, 1, history.Event{}, dataKey).lock(140, 2), true, lease(105)},
+
+		{"a step beyond the lease", held().step(20, 300, "redis").lock(21, 2), true, stepped(20)},
+		{"a short step", held().step(20, 30, "redis").lock(70, 2), false, stepped(75)},
+		{"a step before the grant", leased().step(5, 300, "redis").take(10, 1, one).lock(21, 2), false, lease(105)},
+		{"a renewal after a step", held().step(20, 30, "redis").prolong(30, 1, 100, one).lock(110, 2), false, renewed(125)},
+		{
+			"a step ends only one hold",
+			leased().take(1, 3, one).ask(2, 1).step(10, 300, "redis").granted(11, 1).unlock(12, 3).lock(21, 2), false,
+			lease(105),
+		},
+
+		{"renewed on a majority", onThree("a", "b", "c").prolong(60, 1, 100, "a", "c").lock(140, 2), false, renewed(155)},
+		{"renewed on a minority", onThree("a", "b", "c").prolong(60, 1, 100, "a").lock(140, 2), true, lease(105)},
+		{"a step on one of three", onThree("a", "b", "c").step(20, 300, "a").lock(21, 2), false, lease(105)},
+		{"a step on one of its two", onThree("a", "b").step(20, 300, "a").lock(21, 2), true, stepped(20)},
+
+		{"a live session, long after a lease", leased().enqueue(10, 1, 7).enqueue(500, 2, 8), false, session(never)},
+		{"an expired session, within a lease", leased().enqueue(10, 1, 7).expire(20, 1, 7).lock(21, 2), true, session(20)},
+		{"a session that expires later", leased().enqueue(10, 1, 7).lock(21, 2).expire(30, 1, 7), false, session(30)},
+		{"a rival's session", leased().enqueue(10, 1, 7).expire(20, 3, 9).lock(21, 2), false, session(never)},
+		{"a former session", leased().enqueue(10, 1, 7).expire(20, 1, 6).lock(21, 2), false, session(never)},
+		{"sessions without names", leased().enqueue(10, 1, 0).expire(20, 1, 0).lock(21, 2), true, session(20)},
+	} {
+		for i := range test.run.Events {
+			if e := &test.run.Events[i]; e.ByClient() {
+				e.Node = machine(e.Process)
+			}
+		}
+		report := Check(&test.run.History)
+		verdict, overlap := report.Linearizability(), report.Find(Overlap)
+		if verdict.Violation != nil {
+			overlap = verdict.Violation
+		}
+		got, found := report.ExpiryIn(*overlap)
+		if !verdict.Checked || (verdict.Violation == nil) != test.linearizable || !found || got != test.want {
+			t.Errorf("%s: %+v after the expiry %#v, want %#v", test.name, verdict, got, test.want)
+		}
+	}
+}
+
+func TestOverlapBehindAStaleWrite(t *testing.T) {
+	overlapping := Check(&run(1).lock(1, 1).lock(6, 2).write(7, 2).write(8, 1).History)
+	if a := overlapping.OverlapBehind(*overlapping.Find(StaleWrite)); a == nil || a.From != 6 {
+		t.Errorf("a write during an overlap follows from %+v", a)
+	}
+	late := Check(&run(1).lease(1, 1, 5).send(2, 1).lock(6, 2).write(7, 2).arrive(8, 1, true).lock(9, 3).History)
+	if a := late.OverlapBehind(*late.Find(StaleWrite)); a != nil {
+		t.Errorf("a late write follows from %+v", a)
+	}
+}
