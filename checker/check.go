@@ -113,6 +113,7 @@ func (tl *Timeline) judge(p *propertyJudge, options Options, f *findings) Verdic
 	if f.found > 0 && v.Result != Violated && !v.Disagreement {
 		return f.verdict()
 	}
+	v.ByExcuse = v.Result == Holds && (v.Exempted > 0 || f.excused)
 	return v
 }
 
@@ -157,6 +158,8 @@ type findings struct {
 	perKey     map[string]int
 	longest    time.Duration
 	sum        time.Duration
+	// excused says that a limitation has kept something from being a violation.
+	excused bool
 }
 
 // full reports whether there is no room for another violation of key, and then counts it.

@@ -202,6 +202,7 @@ func (tl *Timeline) judgeUseOf(log *lockLog, s *succession, w *write, f *finding
 		return 0
 	}
 	if sent.time <= over || c.exempted {
+		f.excused = f.excused || sent.time > over
 		return 1
 	}
 	v := Violation{Kind: KindLateWrite, Key: tl.Events[w.fact].Key, From: over, To: sent.time, Cause: tl.faultOf(c, call)}

@@ -36,6 +36,7 @@ func (tl *Timeline) observedLinearizability(f *findings) Verdict {
 		v = f.verdict()
 	} else if !short {
 		v = holds("the acquires, releases and expiries of %s fit one lock", quantity.Plural(grants, "hold"))
+		f.excused = tl.exempted.count > 0 // the model has only the claims, which lack the excused time
 	}
 	v.By = decided.By
 	return v

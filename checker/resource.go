@@ -41,6 +41,9 @@ func (tl *Timeline) judgeResource(options Options, f *findings) Verdict {
 		return otherwise
 	}
 	v := holds("%s, each by the latest holder", quantity.Plural(len(tl.writes), "write"))
+	if f.excused {
+		v.Why += " or by one whose overlap is excused"
+	}
 	if late {
 		v.Limit = "a write that was sent in time can arrive after the lease: only a resource that checks tokens refuses it"
 	}
@@ -149,11 +152,13 @@ func (tl *Timeline) judgeWrite(log *lockLog, s *succession, w *write, f *finding
 			tl.name(w.client), e.Key, e.Time, log.key)
 		return false
 	}
+	other := s.latestOfOthers(w.client, called)
+	superseded := other != nil && mine.start.before(other.start)
 	if mine.exempted && mine.ending == EndsExpired && mine.end.before(called) {
+		f.excused = f.excused || superseded
 		return false // see judgeExclusion
 	}
-	other := s.latestOfOthers(w.client, called)
-	if other == nil || !mine.start.before(other.start) {
+	if !superseded {
 		next := s.latestOfOthers(w.client, applied)
 		return next != nil && mine.start.before(next.start)
 	}

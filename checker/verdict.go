@@ -203,6 +203,8 @@ type Verdict struct {
 	Disagreement bool `json:"disagreement,omitempty"`
 	// Exempted counts the overlaps that one of the Limitations covers.
 	Exempted int `json:"exempted,omitempty"`
+	// ByExcuse says that the result is Holds only because a limitation excuses what happened. See Label.
+	ByExcuse bool `json:"by_excuse,omitempty"`
 	// ExcusedOverlaps has the first of them for each limitation.
 	ExcusedOverlaps []ExcusedOverlap `json:"-"`
 	// Answers counts the refusals, queries and extensions that were checked for linearizability. Excused counts those
@@ -310,13 +312,21 @@ func (v *Verdict) Counts() bool {
 	return !v.Skipped && (v.Result != Unknown || v.GaveUp || v.Property == MutualExclusion)
 }
 
+// Label is the result as people are told it: "excused" in place of Holds if that needs an excuse, and "skipped" if the
+// lock does not guarantee the property.
+func (v *Verdict) Label() string {
+	switch {
+	case v.Skipped:
+		return "skipped"
+	case v.Result == Holds && (v.ByExcuse || v.Exempted > 0): // older files have only Exempted
+		return "excused"
+	}
+	return string(v.Result)
+}
+
 // String renders the verdict as one line.
 func (v Verdict) String() string {
-	result := string(v.Result)
-	if v.Skipped {
-		result = "skipped"
-	}
-	text := fmt.Sprintf("%s: %s: %s", v.Property, result, v.Why)
+	text := fmt.Sprintf("%s: %s: %s", v.Property, v.Label(), v.Why)
 	if v.Limit != "" {
 		text += "; limitation: " + v.Limit
 	}

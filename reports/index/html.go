@@ -78,6 +78,8 @@ func sign(v Verdict) string {
 		return "✖"
 	case Unknown:
 		return "▲"
+	case Excused:
+		return "◐"
 	case Holds:
 		return "●"
 	default:
@@ -127,7 +129,7 @@ func (x *Index) Count(v Verdict) int {
 }
 
 // Verdicts lists all verdicts, the worst first.
-func (x *Index) Verdicts() []Verdict { return []Verdict{Violated, Unknown, Unreadable, Holds} }
+func (x *Index) Verdicts() []Verdict { return []Verdict{Violated, Unknown, Unreadable, Excused, Holds} }
 
 // WriteHTML writes the page. Equal indexes give equal bytes.
 func (x *Index) WriteHTML(w io.Writer) error { return page.Execute(w, x) }

@@ -58,6 +58,7 @@ type Verdict string
 const (
 	Violated   Verdict = "violated"
 	Unknown    Verdict = "unknown"
+	Excused    Verdict = "excused" // it passes only because a limitation excuses what happened
 	Holds      Verdict = "holds"
 	Unreadable Verdict = "unreadable"
 )
@@ -242,7 +243,13 @@ type verdictDocument struct {
 		Result   Verdict `json:"result"`
 		Skipped  bool    `json:"skipped"`
 		Why      string  `json:"why"`
+		Exempted int     `json:"exempted"`
+		ByExcuse bool    `json:"by_excuse"`
 	} `json:"verdicts"`
+	Unexcused      map[string]Verdict `json:"unexcused"`
+	Counterexample struct {
+		Headline string `json:"headline"`
+	} `json:"counterexample"`
 	Mechanisms []struct {
 		Name   string `json:"name"`
 		Number string `json:"number"`
@@ -280,14 +287,35 @@ func readRun(folder fs.FS, dir string) Run {
 			run.Violated = append(run.Violated, v.Property)
 		case v.Result == Unknown:
 			run.Unknown = append(run.Unknown, v.Property)
+		case run.Verdict == Holds && (v.ByExcuse || v.Exempted > 0):
+			run.Verdict = Excused
 		}
 	}
+	run.takeVerdictsOfTable(&d)
 	for _, m := range d.Mechanisms {
 		if name := fmt.Sprintf("%s (%s)", m.Name, m.Number); !slices.Contains(run.Mechanisms, name) {
 			run.Mechanisms = append(run.Mechanisms, name)
 		}
 	}
 	return run
+}
+
+// takeVerdictsOfTable prefers the two verdicts of "picklock compare", which excuses nothing.
+func (run *Run) takeVerdictsOfTable(d *verdictDocument) {
+	if d.Unexcused == nil {
+		return
+	}
+	var violated []string
+	for _, property := range []string{"mutual-exclusion", "linearizability"} {
+		if d.Unexcused[property] == Violated {
+			violated = append(violated, property)
+		}
+	}
+	others := slices.DeleteFunc(run.Violated, func(property string) bool { return d.Unexcused[property] != "" })
+	run.Verdict, run.Violated = Violated, append(violated, others...)
+	if run.Why == "" {
+		run.Why = d.Counterexample.Headline
+	}
 }
 
 // runFiles lists the files of a run, the page to read first in front.

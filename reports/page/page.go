@@ -276,7 +276,7 @@ func (m *pageMaker) describe(verdicts []checker.Verdict, violation *story.Story)
 
 func (m *pageMaker) addVerdict(v *checker.Verdict) {
 	verdict := spacetime.Verdict{
-		Property: string(v.Property), Result: string(v.Result), Why: v.Why, Event: spacetime.None,
+		Property: string(v.Property), Result: v.Label(), Why: v.Why, Event: spacetime.None,
 	}
 	if !v.Counts() {
 		verdict.Result = "skipped"

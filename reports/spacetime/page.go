@@ -33,7 +33,7 @@ type Fact [2]string
 // Verdict is the answer to one property.
 type Verdict struct {
 	Property string `json:"property"`
-	Result   string `json:"result"` // violated, unknown, holds or, if it was not put to the test, skipped
+	Result   string `json:"result"` // violated, unknown, excused, holds or, if it was not put to the test, skipped
 	Why      string `json:"why"`
 	Event    int    `json:"event"` // where the first violation shows, None if there is none
 }

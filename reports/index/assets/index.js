@@ -2,7 +2,7 @@
 // The page works without this. It filters, sorts, and looks for news where the page is served.
 (() => {
   const state = { text: "", hidden: new Set(), key: "", down: false };
-  const rank = { violated: 0, unknown: 1, unreadable: 2, holds: 3 };
+  const rank = { violated: 0, unknown: 1, unreadable: 2, excused: 3, holds: 4 };
   const find = (selector) => document.querySelector(selector);
 
   const value = (row, key) => {

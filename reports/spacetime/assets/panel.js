@@ -26,13 +26,13 @@ function copyButton(parent, label, text) {
   });
 }
 
-const resultMarks = {violated: "✕", unknown: "?", holds: "✓", skipped: "–"};
+const resultMarks = {violated: "✕", unknown: "?", excused: "!", holds: "✓", skipped: "–"};
 
 function fillTop(select) {
   document.title = title;
   $("title").textContent = title;
   const results = source.verdicts.map(v => v.result);
-  const worst = ["violated", "unknown", "holds"].find(r => results.includes(r));
+  const worst = ["violated", "unknown", "excused", "holds"].find(r => results.includes(r));
   if (source.result || worst) {
     $("result").textContent = source.result || worst;
     $("result").classList.add(source.result ? "violated" : worst);
@@ -55,8 +55,8 @@ function fillTop(select) {
 function countResults(results) {
   const untested = results.filter(r => r === "unknown" || r === "skipped").length;
   const counts = [
-    [results.filter(r => r === "violated").length, "violated"], [results.filter(r => r === "holds").length, "hold"],
-    [untested, "not tested"],
+    [results.filter(r => r === "violated").length, "violated"], [results.filter(r => r === "excused").length, "excused"],
+    [results.filter(r => r === "holds").length, "hold"], [untested, "not tested"],
   ];
   return counts.filter(c => c[0]).map(c => c.join(" ")).join(", ");
 }
@@ -65,7 +65,8 @@ function fillStory(goTo) {
   const panel = $("story");
   for (const notice of source.notices || []) html("p", {class: "notice"}, panel, notice);
   if (!story) {
-    html("p", {class: "headline"}, panel, "No violation was found.");
+    html("p", {class: "headline"}, panel, source.verdicts.some(v => v.result === "excused")
+      ? "No violation was found, apart from what a limitation excuses." : "No violation was found.");
     html("p", {class: "mechanism"}, panel, countResults(source.verdicts.map(v => v.result)));
     return;
   }
