@@ -125,6 +125,28 @@ func TestCorrectedDefects(t *testing.T) {
 	}
 }
 
+// TestCorrectedHeadlines runs gates that passed with 7f16eeb2, which gave their defects headlines that claimed too
+// much. It also replays the daily job of that release, whose idle rounds were skipped.
+func TestCorrectedHeadlines(t *testing.T) {
+	directory, command := unpack(t, "7f16eeb2")
+	python := installRedisPy(t, directory)
+	for name, scenarios := range map[string][]string{
+		"stale_deadline": {"long-queue", "contention"}, "silent_release": {"uncontended", "contention"},
+		"late_start": {"swarm"}, "wrong_comparison": {"heedless"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			arguments := append(gateOf(name+".py", python), "--impl", "python/Lock", "--baseline", name+".yaml")
+			run(t, directory, command, append(arguments, scenarios...)...)
+		})
+	}
+	replay := exec.CommandContext(t.Context(), command, "replay", ".", "--in", "day_lease.py", "--runtime", python)
+	replay.Dir = filepath.Join(directory, "daily-job")
+	output, err := replay.CombinedOutput()
+	if err != nil || !strings.Contains(string(output), "the same run: hash b65725a92dc8c10c") {
+		t.Errorf("the daily job: %v\n%s", err, output)
+	}
+}
+
 // gateOf is the arguments that run the default suite on a file in Python or Node.
 func gateOf(file, python string) []string {
 	arguments := []string{"run", "--shrink-budget", "0s", "--in", file}
@@ -167,6 +189,8 @@ func unpack(t *testing.T, release string) (directory, command string) {
 		if err := os.CopyFS(directory, os.DirFS("testdata/"+release)); err != nil {
 			t.Fatal(err)
 		}
+	}
+	if _, err := os.Stat("testdata/" + release + "/package.json"); err == nil {
 		run(t, directory, long.Program(t, "npm"), "ci", "--ignore-scripts", "--no-audit", "--prefer-offline")
 	}
 	return directory, command
