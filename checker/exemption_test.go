@@ -81,6 +81,8 @@ func TestExemptions(t *testing.T) {
 			for _, p := range properties {
 				if v := verdictOn(correct.timeline(t), p); v.Result != Holds || v.Exempted != 1 || v.Limit != row.Text {
 					t.Errorf("correct lock: %d exempted, %v", v.Exempted, v)
+				} else if !v.ByExcuse || v.Label() != "excused" {
+					t.Errorf("correct lock: the excuse is not told: %v", v)
 				}
 				if v := verdictOn(overstays.timeline(t), p); v.Result != Violated {
 					t.Errorf("lock that overstays: %v", v)
@@ -151,7 +153,7 @@ func TestLeaseThatIsOlderThanItsHold(t *testing.T) {
 
 func TestLossIsFinal(t *testing.T) {
 	x := takeover{signals, "2s c1 info lost job;3s c1 info renew job deadline=13s", "4s", "5s"}
-	if v := verdictOn(x.timeline(t), MutualExclusion); v.Result != Holds || v.Exempted != 0 {
+	if v := verdictOn(x.timeline(t), MutualExclusion); v.Label() != "holds" || v.Exempted != 0 {
 		t.Error(v)
 	}
 }
