@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -121,7 +122,11 @@ func (r *replayCommand) keep(out io.Writer, setup runner.Setup, outcome *runner.
 	if r.out == "" {
 		return nil
 	}
-	if _, err := save.KeepOutcome(r.out, setup, outcome, ""); err != nil {
+	run := save.RunOf(setup, outcome, "")
+	if setup.Scenario.AsDeployed {
+		compare.AsInTable(&run, setup, outcome)
+	}
+	if err := save.WriteRun(r.out, run); err != nil {
 		return cli.Internal(err)
 	}
 	cli.WriteLine(out, "written to ", r.out)
@@ -190,6 +195,8 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 		cli.WriteLine(out, "violation reproduced: ", file.Violation())
 	case file.Holds && ofTable:
 		cli.WriteLine(out, "a CI check reports no violation of ", file.Violation())
+	case file.Holds && isExcused(played.Outcome, file.Property):
+		cli.WriteLine(out, "excused after a fault, so not violated, as the file says: ", file.Violation())
 	case file.Holds:
 		cli.WriteLine(out, "not violated, as the file says: ", file.Violation())
 	default:
@@ -199,7 +206,7 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 		return err
 	}
 	if ofTable {
-		results := strings.Join(compare.Results(setup, played.Outcome), ", ")
+		results := strings.Join(compare.Results(setup, played.Outcome), "; ")
 		cli.WriteLine(out, "result with nothing excused: ", cmp.Or(results, "ok"))
 	}
 	switch {
@@ -212,6 +219,10 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 	default:
 		return nil
 	}
+}
+
+func isExcused(outcome *runner.Outcome, p checker.Property) bool {
+	return slices.ContainsFunc(outcome.Verdicts, func(v checker.Verdict) bool { return v.Property == p && v.ByExcuse })
 }
 
 var thisVersion = artifact.Version()

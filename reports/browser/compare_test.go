@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -70,6 +71,10 @@ func (b *browser) openCell(result string) {
 	b.click("#table a." + result)
 }
 
+var resultNames = map[string]string{
+	"overlap": "two holders", "stale": "stale write", "stuck": "stuck", "refused": "token refused",
+}
+
 func (b *browser) followResult(result string) {
 	b.t.Helper()
 	b.openCell(result)
@@ -78,7 +83,7 @@ func (b *browser) followResult(result string) {
 		chromedp.WaitReady(chromedp.CSS(`#picture[data-ready="true"]`)))
 	b.settle()
 	b.picture("compare-" + result)
-	if got := b.text("#result.violated"); got != result || b.count(".holds") > 0 {
+	if got := b.text("#result.violated"); !strings.HasPrefix(got, resultNames[result]) || b.count(".holds") > 0 {
 		b.t.Errorf("the counterexample of %q has the heading %q, or says that something holds", result, got)
 	}
 	b.press("0")

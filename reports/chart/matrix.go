@@ -27,7 +27,7 @@ type MatrixRow struct {
 	Cells [][]MatrixLabel
 }
 
-// MatrixLabel is a text on a colour; without one it is grey on white.
+// MatrixLabel is a text on a colour; without one it is grey on white. It breaks at its first space.
 type MatrixLabel struct {
 	Text string
 	Fill color.Color
@@ -60,7 +60,9 @@ func (m *Matrix) ForPaper(width vg.Length) *Figure {
 		}
 		for i, cell := range row.Cells {
 			for _, label := range cell {
-				widen(i+1, label.Text)
+				for _, line := range label.lines() {
+					widen(i+1, line)
+				}
 			}
 		}
 	}
@@ -77,8 +79,22 @@ func matrixText(label string) string {
 	return fit(visible.Line(label), style(smallSize), longestMatrixText)
 }
 
-// headerLines breaks a name after its first hyphen.
-func headerLines(name string) []string { return strings.SplitAfterN(name, "-", 2) }
+// headerLines breaks a name at its first space, or else after its first hyphen.
+func headerLines(name string) []string {
+	if strings.Contains(name, " ") {
+		return strings.SplitN(name, " ", 2)
+	}
+	return strings.SplitAfterN(name, "-", 2)
+}
+
+func (l MatrixLabel) lines() []string { return strings.SplitN(l.Text, " ", 2) }
+
+func linesOf(cell []MatrixLabel) (sum int) {
+	for _, label := range cell {
+		sum += len(label.lines())
+	}
+	return sum
+}
 
 func (d *matrixDiagram) leastWidth() (sum vg.Length) {
 	for _, width := range d.widths {
@@ -107,7 +123,7 @@ func (r MatrixRow) drawName(c *draw.Canvas, top vg.Length) {
 func (r MatrixRow) height() vg.Length {
 	lines := len(r.nameLines())
 	for _, cell := range r.Cells {
-		lines = max(lines, len(cell))
+		lines = max(lines, linesOf(cell))
 	}
 	return vg.Length(lines)*matrixLine + 2*matrixPadding
 }
@@ -141,9 +157,11 @@ func (d *matrixDiagram) draw(c draw.Canvas) {
 	for _, row := range d.Rows {
 		row.drawName(&c, top)
 		for i, cell := range row.Cells {
-			for k, label := range cell {
-				height := row.height() / vg.Length(len(cell))
-				label.draw(&c, box(i, top-vg.Length(k)*height, height))
+			y := top
+			for _, label := range cell {
+				height := row.height() * vg.Length(len(label.lines())) / vg.Length(linesOf(cell))
+				label.draw(&c, box(i, y, height))
+				y -= height
 			}
 		}
 		c.StrokeLine2(draw.LineStyle{Color: grey, Width: 0.4}, c.Min.X, top, c.Max.X, top)
@@ -153,15 +171,20 @@ func (d *matrixDiagram) draw(c draw.Canvas) {
 }
 
 func (l MatrixLabel) draw(c *draw.Canvas, box vg.Rectangle) {
-	if l.Fill == nil {
-		drawMatrixText(c, box, l.Text, grey)
-		return
+	var ink color.Color = grey
+	if l.Fill != nil {
+		const gap = 0.5
+		box.Min.X, box.Max.X = box.Min.X+gap, box.Max.X-gap
+		c.SetColor(l.Fill)
+		c.Fill(box.Path())
+		ink = black
 	}
-	const gap = 0.5
-	box.Min.X, box.Max.X = box.Min.X+gap, box.Max.X-gap
-	c.SetColor(l.Fill)
-	c.Fill(box.Path())
-	drawMatrixText(c, box, l.Text, black)
+	const spacing = smallSize + 1
+	lines := l.lines()
+	for k, line := range lines {
+		above := vg.Length(len(lines)-1-2*k) * spacing / 2
+		drawMatrixText(c, box.Add(vg.Point{Y: above}), line, ink)
+	}
 }
 
 func drawMatrixText(c *draw.Canvas, box vg.Rectangle, label string, ink color.Color) {

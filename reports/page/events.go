@@ -174,6 +174,10 @@ func (w *weaver) addEntry(x *spacetime.Entry) {
 		e.Peer = w.lane(x.From)
 	case spacetime.Node:
 		e.Bent = strings.Contains(x.Text, "clock ")
+		if x.Text == "oversleeps" { // a shortcut of the search, and so not drawn as a fault
+			e.Kind, e.Label, e.Detail = spacetime.Timer, "skips futile retries", oversleepDetail
+			break
+		}
 		if last := len(w.page.Events) - 1; last >= 0 && w.page.Events[last].Kind == spacetime.Fault &&
 			w.page.Events[last].Time == x.Time {
 			if fault := &w.page.Events[last]; fault.Cause == spacetime.None {
@@ -190,6 +194,9 @@ func (w *weaver) addEntry(x *spacetime.Entry) {
 	}
 	w.rowOf[x.Index] = w.add(e)
 }
+
+const oversleepDetail = "To shorten the run, this waiter skips attempts that can only fail. Its next one is late, as on " +
+	"a busy machine."
 
 // connection is what messages say that only open or end a connection.
 var connection = map[string]bool{"open": true, "opened": true, "end": true, "reset": true}

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"html"
 	"io"
 	"slices"
 	"strconv"
@@ -74,4 +75,19 @@ func Write(w io.Writer, page []byte) error {
 		}
 	}
 	return nil
+}
+
+// WriteTitled is Write for a page that says what it shows. Porcupine's own has no title.
+func WriteTitled(w io.Writer, page []byte, title string) error {
+	title = html.EscapeString(title)
+	for _, change := range [][2]string{
+		{"<title>Porcupine</title>", "<title>Porcupine: " + title + "</title>"},
+		{`<div id="canvas">`, `<h1 style="margin: 50px 10px 0; font-size: 18px">` + title + `</h1><div id="canvas">`},
+	} {
+		if !bytes.Contains(page, []byte(change[0])) {
+			return fmt.Errorf("page: it has no %q", change[0])
+		}
+		page = bytes.Replace(page, []byte(change[0]), []byte(change[1]), 1)
+	}
+	return Write(w, page)
 }

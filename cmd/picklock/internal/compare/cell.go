@@ -34,6 +34,10 @@ type cell struct {
 	// drawn length. lateWaits are the runs with late waiters in which it seemed longest.
 	longestIdle time.Duration
 	lateWaits   []witness
+	// badControls wait for the end of the row, see creditControls. failsPlainly then says that the lock is bad in plain
+	// contention, so that no cell of it is good.
+	badControls  []badControl
+	failsPlainly bool
 	// repeated says that the last stage has begun, see repeatOnTime.
 	repeated bool
 }
@@ -47,8 +51,9 @@ type tally struct {
 	notLinearizable int
 	// fenced and cutShort count the runs with that cost, and gaveUp those that were cut short without a fault.
 	fenced, cutShort, gaveUp int
-	// leftOut counts the groups and the drawn cases that were bad without their fault.
-	leftOut int
+	// leftOut counts the groups and cases that were bad without their fault. addedNothing counts those of them that
+	// were run, and were no worse with it.
+	leftOut, addedNothing int
 }
 
 type triedCase struct {
@@ -59,17 +64,24 @@ type triedCase struct {
 	moment moment.Moment
 	// drawn says that it stands for all drawn cases of a form.
 	drawn bool
+	// origin is the column that has the case. Only a control can come from another one.
+	origin    string
+	isControl bool
 }
 
 type witness struct {
 	cases.Case
 	*trial.Result
 
-	group int
-	seed  uint64
+	origin string
+	group  int
+	seed   uint64
 	// punctual says that its case and seed have the result with punctual waiters too.
 	punctual bool
 }
+
+// fullName is what "picklock list" takes after Prefix.
+func (w witness) fullName() string { return w.origin + "/" + w.Name }
 
 // mostWitnesses leaves others to try if the simplest run does not repeat.
 const mostWitnesses = 5
@@ -83,7 +95,7 @@ func newCell(l lock, fault string) *cell {
 
 func (c *cell) record(group int, of cases.Case) *triedCase {
 	if c.tried[of.Name] == nil {
-		c.tried[of.Name] = &triedCase{name: of.Name, group: group, moment: of.Moment}
+		c.tried[of.Name] = &triedCase{name: of.Name, group: group, moment: of.Moment, origin: c.fault}
 	}
 	return c.tried[of.Name]
 }
@@ -91,6 +103,12 @@ func (c *cell) record(group int, of cases.Case) *triedCase {
 func (c *cell) recordDrawn(name string) *triedCase {
 	tried := c.record(len(c.groups), cases.Case{Name: name})
 	tried.drawn = true
+	return tried
+}
+
+func (c *cell) recordControl(b badControl) *triedCase {
+	tried := c.record(len(c.groups)+1, cases.Case{Name: b.origin + "/" + b.Name})
+	tried.origin, tried.isControl = b.origin, true
 	return tried
 }
 
@@ -103,7 +121,8 @@ func (c *cell) add(tried *triedCase, of cases.Case, seed uint64, r *trial.Result
 	c.count(r)
 	tried.count(r)
 	for _, shown := range resultsToShow(r) {
-		all := append(slices.Clone(c.witnesses[shown]), witness{Case: of, Result: r, group: tried.group, seed: seed})
+		all := append(slices.Clone(c.witnesses[shown]),
+			witness{Case: of, Result: r, origin: tried.origin, group: tried.group, seed: seed})
 		slices.SortFunc(all, func(a, b witness) int {
 			if shown == resultOverlap && a.NotLinearizable != b.NotLinearizable {
 				return ahead(a.NotLinearizable)
@@ -206,6 +225,9 @@ func (t *tally) results() (all []result) {
 func (c *cell) results() []result {
 	if c == nil {
 		return []result{resultElsewhere}
+	}
+	if c.failsPlainly && c.bad == nil && c.runs+c.addedNothing > 0 {
+		return []result{resultNoWorse}
 	}
 	return c.tally.results()
 }

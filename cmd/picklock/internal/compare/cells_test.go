@@ -42,7 +42,7 @@ func TestEachFaultDoesHarm(t *testing.T) {
 	for _, fault := range cases.Names {
 		w := witnesses[fault]
 		if c := cellOf(t, w.broken, fault); c.bad[w.by] == 0 {
-			t.Errorf("%s under %s: %v, want %s", w.broken, fault, wordsOf(c.results()), w.by.word)
+			t.Errorf("%s under %s: %v, want %s", w.broken, fault, namesOf(c.results()), w.by.name)
 		}
 		if w.survivor != "" && !cellOf(t, w.survivor, fault).survived() {
 			t.Errorf("%s does not survive %s", w.survivor, fault)
@@ -57,6 +57,8 @@ func TestCells(t *testing.T) {
 		{"zk/go-zookeeper", "pause", "overlap stale stuck"},
 		{"zk/go-zookeeper", "server-outage/frozen/worker/work", "overlap stale"}, // its ping is read too late
 		{"zk/polling", "failover", "stuck"},
+		{"zk/fair", "expiry-race", "stuck"}, // as on real servers, although it can be stuck without the crash too
+		{"zk/fair", "none", "stuck"},
 		{"zk/locker", "isolated-server", "overlap"}, // on real servers too, and tokens stop its writes
 		{"zk/fair-repaired", "isolated-server", "overlap"},
 		{"zk/locker", "data-loss", "overlap refused"},
@@ -65,14 +67,18 @@ func TestCells(t *testing.T) {
 		{"redis/setnx-px:tokens=clock", "data-loss", "overlap"},
 		{"redis/locker:replicas=2", "none", "ok"},
 		{"redis/locker:replicas=1", "data-loss", "overlap"}, // the replica returns after a loss of power
-		{"redis/setnx-px", "long-work", "gives up"},
+		{"redis/setnx-px", "long-work", "gives-up"},
 		{"redis/setnx-px", "pause", "fenced"},
 		{"redis/locker:grace=on:replicas=1", "pause", "fenced"}, // its rival waits for two leases
 		{"redis/locker", "long-work", "ok"},
 		{"redis/getset-classic", "lost-request", "overlap stale"},
 		{"redis/getset-classic", "crash", "ok"}, // long work breaks it with or without a crash
 	} {
-		if got := strings.Join(wordsOf(cellOf(t, test.lock, test.fault).results()), " "); got != test.want {
+		var keys []string
+		for _, r := range cellOf(t, test.lock, test.fault).results() {
+			keys = append(keys, r.key)
+		}
+		if got := strings.Join(keys, " "); got != test.want {
 			t.Errorf("%s under %s: %s, want %s", test.lock, test.fault, got, test.want)
 		}
 	}
@@ -85,13 +91,17 @@ func TestSecondVerdict(t *testing.T) {
 		want        result
 	}{
 		{"redis/getset", "expiry-race", resultNotLinearizable},
-		{"redis/locker", "server-clock", resultNotLinearizable},
+		{"redis/locker", "server-clock", resultOverlap}, // its lease has ended by the server's clock
+		{"redis/locker", "failover", resultNotLinearizable},
+		{"zk/fair", "crash", resultNotLinearizable},           // after more than a lease, but the holder's session is alive
+		{"zk/fair-repaired", "session-expiry", resultOverlap}, // within a lease
+		{"zk/fair-repaired", "data-loss", resultNotLinearizable},
 		{"zk/go-zookeeper", "pause", resultOverlap},
 		{"redis/getset-classic", "long-work", resultOverlap},
 	} {
 		c := cellOf(t, test.lock, test.fault)
 		if got := c.shownResults()[0]; got != test.want {
-			t.Errorf("%s under %s: %s, want %s", test.lock, test.fault, got.word, test.want.word)
+			t.Errorf("%s under %s: %s, want %s", test.lock, test.fault, got.name, test.want.name)
 		} else if c.witnesses[resultOverlap][0].NotLinearizable != (got == resultNotLinearizable) {
 			t.Errorf("%s under %s: the counterexample has another verdict than the cell", test.lock, test.fault)
 		}

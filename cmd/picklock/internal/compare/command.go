@@ -23,14 +23,12 @@ const helpBeforeLegend = `Compare gives each lock the same faults, at every mome
 and a release. It then searches the good cells with drawn cases. Porcupine
 checks each history for mutual exclusion, and each overlap for linearizability.
 Nothing is excused, and a holder stops only if its lock tells it to. The
-terminal lists what is wrong with each lock. The page has contention plots, and
-a table whose cells say
+terminal lists each lock's flaws. The page adds plots, and a table that says
 
 `
 
 const helpAfterLegend = `
-A case that is bad without its fault does not count. Each bad result has a
-counterexample that "picklock replay" repeats.
+Each bad result has a counterexample that "picklock replay" repeats.
 
 Name some columns to run only those. Or print one with "picklock list
 compare/pause", change it, and pass the file. That works for a single case too,
@@ -45,8 +43,8 @@ func help() string {
 	var text strings.Builder
 	text.WriteString(helpBeforeLegend)
 	for _, r := range fullLegend {
-		if r.kind != "" || slices.Contains(goodResults, r) {
-			head := fmt.Sprintf("  %-8s  ", r.word)
+		if r.kind != "" || r == resultNoWorse || slices.Contains(goodResults, r) {
+			head := fmt.Sprintf("  %-13s  ", r.name)
 			terminal{out: &text}.wrap(head, strings.Repeat(" ", len(head)), strings.Fields(r.meaning))
 		}
 	}
@@ -101,15 +99,17 @@ func (c *command) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+	counterexamples := &staging{folder: folder}
+	defer counterexamples.discard()
 	t, err := c.plan(cmd, args)
 	if err == nil {
-		err = c.fill(cmd, t)
+		err = c.fill(cmd, t, counterexamples)
 	}
 	if err != nil {
 		return interrupted(cmd, err, "the table was not finished, and nothing was written")
 	}
-	if err := c.write(cmd, t, folder); err != nil {
-		return interrupted(cmd, err, folder+" has the table, but not all of its counterexamples and plots")
+	if err := c.write(cmd, t, counterexamples); err != nil {
+		return interrupted(cmd, err, folder+" has the table and its counterexamples, but not all plots")
 	}
 	terminalOf(cmd).writeEnd(t, folder, func(dir string) string { return c.flags.In.Again("replay", dir) })
 	return nil
@@ -119,14 +119,19 @@ func terminalOf(cmd *cobra.Command) terminal {
 	return terminal{out: cmd.OutOrStdout(), width: save.TerminalWidth(cmd.OutOrStdout())}
 }
 
-// fill prints each row as soon as it is complete.
-func (c *command) fill(cmd *cobra.Command, t *table) error {
+// fill prints each row as soon as it is complete. Its flaws come from its counterexamples.
+func (c *command) fill(cmd *cobra.Command, t *table, counterexamples *staging) error {
 	out := terminalOf(cmd)
 	out.paragraph(introduction, "")
 	progress := save.NewProgress(cmd.ErrOrStderr(), "comparing")
-	err := t.fill(cmd.Context(), func(begun, all int) { progress.Count(begun, all, "case group") }, func(row int) {
+	count := func(begun, all int) { progress.Count(begun, all, "case group") }
+	err := t.fill(cmd.Context(), count, func(row int) error {
 		progress.End()
-		out.writeRow(t, row)
+		err := t.saveCounterexamples(cmd, t.rows[row], counterexamples)
+		if err == nil {
+			out.writeRow(t, row)
+		}
+		return err
 	})
 	progress.End()
 	if err == nil {
@@ -135,15 +140,19 @@ func (c *command) fill(cmd *cobra.Command, t *table) error {
 	return err
 }
 
-// write begins with the table, and renews its page after each further part, also after one that has failed.
-func (c *command) write(cmd *cobra.Command, t *table, folder string) error {
-	if err := cmp.Or(t.writeFiles(folder), removeOutdated(folder)); err != nil {
+// write begins with the table, and renews its page after the plots, also if they have failed.
+func (c *command) write(cmd *cobra.Command, t *table, counterexamples *staging) error {
+	folder := counterexamples.folder
+	err := removeOutdated(folder)
+	if err == nil {
+		err = counterexamples.publish(t)
+	}
+	err = cmp.Or(t.writeFiles(folder), err)
+	if err != nil {
 		return cli.Internal(err)
 	}
-	err := c.saveCounterexamples(cmd, t, folder)
-	err = cmp.Or(err, t.savePage(folder, nil))
-	if err != nil || !c.plots {
-		return err
+	if !c.plots {
+		return nil
 	}
 	plots, err := c.drawPlots(cmd, t, folder)
 	return cmp.Or(err, t.savePage(folder, plots))

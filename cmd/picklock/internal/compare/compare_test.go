@@ -28,15 +28,20 @@ func searched(t testing.TB, seeds, draws int, locks []string, faults ...string) 
 	for _, c := range table.applicable() {
 		c.search.drawsPerSeed = draws
 	}
-	if err := table.fill(t.Context(), func(int, int) {}, func(int) {}); err != nil {
+	fill(t, table)
+	return table
+}
+
+func fill(t testing.TB, table *table) {
+	t.Helper()
+	if err := table.fill(t.Context(), func(int, int) {}, func(int) error { return nil }); err != nil {
 		t.Fatal(err)
 	}
-	return table
 }
 
 func planned(t testing.TB, seeds int, locks []string, faults ...string) *table {
 	t.Helper()
-	c := &command{flags: source.SearchFlags{In: &source.LockSource{}, Seeds: scenarios.SeedsUpTo(seeds)}}
+	c := &command{flags: source.SearchFlags{In: &source.LockSource{Locks: testLocks}, Seeds: scenarios.SeedsUpTo(seeds)}}
 	for _, text := range locks {
 		parts := strings.Split(text, ":")
 		lock := source.NamedLock{Name: parts[0], Options: map[string]string{}}
@@ -165,7 +170,7 @@ func TestOnlyContendedFaultsCount(t *testing.T) {
 		file := columnFile(t, "name: "+test.name+"\n"+test.text)
 		table := filled(t, 2, []string{"redis/setnx-px"}, file)
 		if got := table.rows[0].cells[0].results(); len(got) != 1 || got[0] != test.want {
-			t.Errorf("%s: %v, want %s", test.name, got, test.want.word)
+			t.Errorf("%s: %v, want %s", test.name, got, test.want.name)
 		}
 	}
 }

@@ -13,7 +13,6 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/internal/anomaly"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/trial"
@@ -25,9 +24,12 @@ import (
 
 // counterexample is a saved run with an anomaly.
 type counterexample struct {
-	place    string // seen from the output directory; "" if the run did not repeat
-	name     string // of its case
-	headline string
+	diagnosis
+
+	place    string   // seen from the output directory; "" if the run did not repeat
+	staged   string   // where it is until the table is complete
+	name     string   // of its case, with the column
+	summary  string   // what happened, in one sentence
 	pattern  string   // the number of its bug pattern, if it has one
 	verdicts []string // Porcupine's, on an overlap
 	late     bool     // it needs late waiters
@@ -43,14 +45,11 @@ const mostReruns = 10
 
 var errNotRepeated = errors.New("it did not happen when the seed was run again, so the lock is not deterministic")
 
-// saveCounterexamples writes the simplest run for each bad result of each cell.
-func (c *command) saveCounterexamples(cmd *cobra.Command, t *table, folder string) error {
-	progress := save.NewProgress(cmd.ErrOrStderr(), "saving counterexamples")
-	defer progress.End()
+// saveCounterexamples keeps the simplest run for each bad result of each cell of a row.
+func (t *table) saveCounterexamples(cmd *cobra.Command, r row, in *staging) error {
 	processors := runtime.GOMAXPROCS(1) // a simulation is fastest on one
 	defer runtime.GOMAXPROCS(processors)
-	cells, taken := t.applicable(), map[string]bool{}
-	for i, cell := range cells {
+	for _, cell := range r.applicable() {
 		var latest rerun
 		for _, r := range anomalyResults {
 			if cell.bad[r] == 0 {
@@ -62,32 +61,19 @@ func (c *command) saveCounterexamples(cmd *cobra.Command, t *table, folder strin
 			if cmd.Context().Err() != nil {
 				return cmd.Context().Err()
 			} else if err != nil {
-				progress.End()
 				cli.WriteLine(cmd.ErrOrStderr(), "note: ", fmt.Sprintf("%s has no counterexample for %q under %s: %v",
-					cell.lock, r.word, cell.fault, err))
+					cell.lock, r.name, cell.fault, err))
 				continue
 			}
-			place := freePlace(folder, filepath.Join(runsFolder, cell.fault, cli.FileName(cell.lock.String()), r.word), taken)
-			if err := reports.WriteFolder(filepath.Join(folder, place), run.Run); err != nil {
+			run.staged, err = in.keep(run.Run)
+			if err != nil {
 				return cli.Internal(err)
 			}
-			run.place = place
+			run.place = filepath.Join(runsFolder, cell.fault, cli.FileName(cell.lock.String()), r.key)
 			cell.saved[r] = run.counterexample
 		}
-		progress.Count(i+1, len(cells), "cell")
 	}
 	return nil
-}
-
-// freePlace numbers a directory if another lock's name gave the same one, or if somebody has edited its files.
-func freePlace(folder, base string, taken map[string]bool) string {
-	const most = 100
-	place := base
-	for n := 2; n <= most && (taken[place] || !untouched(filepath.Join(folder, place))); n++ {
-		place = fmt.Sprintf("%s-%d", base, n)
-	}
-	taken[place] = true
-	return place
 }
 
 type reproduced struct {
@@ -106,7 +92,7 @@ func (t *table) reproduce(c *cell, r result, latest *rerun) (reproduced, error) 
 	for i := range mostReruns {
 		w := c.witnesses[r][i%len(c.witnesses[r])]
 		s := *w.Scenario
-		s.About = fmt.Sprintf("The case %s/%s.", c.fault, w.Name)
+		s.Name, s.About = c.fault, fmt.Sprintf("The case %s.", w.fullName())
 		s.AsFile()
 		setup := t.setup(c.lock, &s, w.seed)
 		setup.Trace = sim.Full
@@ -130,17 +116,20 @@ func (t *table) reproduce(c *cell, r result, latest *rerun) (reproduced, error) 
 // reproduction makes the files of a run, if that has the result of its witness again.
 func reproduction(setup runner.Setup, outcome *runner.Outcome, r result, w witness) (run reproduced, shows bool) {
 	report := trial.Check(&setup, outcome)
-	i := slices.IndexFunc(report.Anomalies, func(a anomaly.Anomaly) bool { return a.Kind == r.kind })
-	if i < 0 {
+	a := report.Find(r.kind)
+	if a == nil {
 		return run, false
 	}
-	verdicts := verdictsOf(&report, outcome.Timeline.Header.Lease)
+	verdicts := verdictsOf(&report)
 	if r == resultOverlap && w.NotLinearizable && verdicts.Violation == nil {
 		return run, false
 	}
-	a := verdicts.shown(report.Anomalies[i])
-	run.Run, run.pattern = runOf(setup, outcome, a)
-	run.Result, run.name, run.headline = r.word, w.Name, run.Story.Headline
+	x := verdicts.explain(outcome, verdicts.shown(*a))
+	run.Run, run.diagnosis = runOf(setup, outcome, x), x.diagnosis
+	run.Result, run.name, run.summary = verdicts.phrase(r), w.fullName(), x.Headline
+	if x.ofChecker && x.Mechanism != "" {
+		run.pattern = x.choice.Finding.Mechanism.Ref
+	}
 	if w.Overslept {
 		run.late = !w.punctual
 		line := alsoOnTime
@@ -151,33 +140,37 @@ func reproduction(setup runner.Setup, outcome *runner.Outcome, r result, w witne
 	}
 	if r == resultOverlap {
 		run.verdicts = verdicts.sentences()
-		verdicts.addToRun(&run.Run)
 	}
+	verdicts.addToRun(&run.Run)
 	return run, true
 }
 
-// runOf makes the files that show an anomaly, and gives the number of its bug pattern. The replay file records the
-// checker's verdict, whichever that is.
-func runOf(setup runner.Setup, outcome *runner.Outcome, a anomaly.Anomaly) (run reports.Run, pattern string) {
-	if choice, violated := violationOf(outcome, a); violated {
-		if outlastedLease(outcome, choice.Violation) == "" {
-			run = artifact.Of(setup, outcome, choice)
-			run.Story = new(unexcused(outcome, *run.Story))
-			if run.Story.Mechanism != "" {
-				pattern = choice.Finding.Mechanism.Ref
-			}
-			return run, pattern
-		}
-		choice.Finding = nil
-		run = artifact.Of(setup, outcome, choice)
-		run.Story, run.Defect, run.Fix = new(Story(outcome, choice)), "", ""
-		return run, ""
+// runOf makes the files that show an anomaly. The replay file records the checker's verdict, whichever that is.
+func runOf(setup runner.Setup, outcome *runner.Outcome, x explanation) reports.Run {
+	choice := x.choice
+	if !x.isViolation {
+		choice, _ = outcome.Find(runner.Wanted{})
+		choice.Property = cmp.Or(choice.Property, checker.MutualExclusion)
 	}
-	verdict, _ := outcome.Find(runner.Wanted{})
-	verdict.Property = cmp.Or(verdict.Property, checker.MutualExclusion)
-	run = artifact.Of(setup, outcome, verdict)
-	run.Story, run.Defect, run.Fix = new(storyOf(outcome, a)), "", ""
-	return run, ""
+	run := artifact.Of(setup, outcome, choice)
+	run.Story = &x.Story
+	if !x.ofChecker {
+		run.Defect, run.Fix = "", ""
+	}
+	return run
+}
+
+// AsInTable gives the files of a replayed run the table's result and verdicts, if it has an overlap.
+func AsInTable(run *reports.Run, setup runner.Setup, outcome *runner.Outcome) {
+	verdicts := verdictsOf(new(trial.Check(&setup, outcome)))
+	if a := verdicts.overlap(); a != nil {
+		x := verdicts.explain(outcome, *a)
+		run.Story, run.Result = &x.Story, verdicts.phrase(resultOverlap)
+		if !x.ofChecker {
+			run.Defect, run.Fix = "", ""
+		}
+		verdicts.addToRun(run)
+	}
 }
 
 // violationOf finds the checker's violation for an anomaly, which has the best explanation.
@@ -221,20 +214,27 @@ func coincides(v checker.Violation, a anomaly.Anomaly) bool { return v.From <= a
 // Unreported has a counterexample for each anomaly of a run that none of the checker's violations shows.
 func Unreported(setup runner.Setup, outcome *runner.Outcome) (all []story.Story) {
 	report := trial.Check(&setup, outcome)
-	verdicts := verdictsOf(&report, outcome.Timeline.Header.Lease)
+	verdicts := verdictsOf(&report)
 	for _, a := range report.Anomalies {
 		a = verdicts.shown(a)
-		if _, violated := violationOf(outcome, a); !violated {
-			all = append(all, verdicts.addToStory(storyOf(outcome, a)))
+		if _, violated := violationOf(outcome, a); violated {
+			continue
 		}
+		s := verdicts.explainUnreported(outcome, a).Story
+		if a.Kind == anomaly.Overlap {
+			s = verdicts.addToStory(s)
+		}
+		all = append(all, s)
 	}
 	return all
 }
 
-// Results has the words that a cell would have for the anomalies of a run.
-func Results(setup runner.Setup, outcome *runner.Outcome) (words []string) {
-	for _, a := range trial.Check(&setup, outcome).Anomalies {
-		words = append(words, resultOf(a.Kind).word)
+// Results says what a cell would say of the anomalies of a run.
+func Results(setup runner.Setup, outcome *runner.Outcome) (names []string) {
+	report := trial.Check(&setup, outcome)
+	verdicts := verdictsOf(&report)
+	for _, a := range report.Anomalies {
+		names = append(names, verdicts.phrase(resultOf(a.Kind)))
 	}
-	return words
+	return names
 }

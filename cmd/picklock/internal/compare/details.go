@@ -44,7 +44,7 @@ func (c *cell) details(id, about string) pageDetails {
 	counted := 0
 	for _, tried := range c.cases() {
 		name := tried.name
-		if !tried.drawn {
+		if !tried.drawn && !tried.isControl {
 			counted += min(tried.runs, 1)
 			name = c.groups[tried.group].Name
 		}
@@ -80,18 +80,19 @@ func (c *cell) finding(r result) pageFinding {
 	if saved.place == "" {
 		return f
 	}
-	link := func(file string) string {
-		address := url.URL{Path: filepath.ToSlash(filepath.Join(saved.place, file))}
-		return address.String()
-	}
-	f.Case, f.Headline, f.Link = c.fault+"/"+saved.name, saved.headline, link(cli.ReportFile)
+	f.Case, f.Headline, f.Link = saved.name, saved.summary, saved.link(cli.ReportFile)
 	if saved.late {
 		f.Headline += " " + onlyLate
 	}
 	if r == resultOverlap {
-		f.Verdicts, f.Visualization = saved.verdicts, link(visualizationFile)
+		f.Verdicts, f.Visualization = saved.verdicts, saved.link(visualizationFile)
 	}
 	return f
+}
+
+func (c counterexample) link(file string) string {
+	address := url.URL{Path: filepath.ToSlash(filepath.Join(c.place, file))}
+	return address.String()
 }
 
 func (g *pageGroup) add(c *triedCase) {
@@ -115,12 +116,12 @@ func (c *triedCase) outcome() string {
 	if c.runs > 0 || c.bad != nil || c.leftOut == 0 {
 		var words []string
 		for _, r := range c.results() {
-			words = append(words, c.shown(r).word)
+			words = append(words, c.shown(r).name)
 		}
 		parts = append(parts, quantity.List(words))
 	}
 	if c.leftOut > 0 {
-		parts = append(parts, "left out "+quantity.Plural(c.leftOut, "time")+" as bad without the fault")
+		parts = append(parts, "left out "+quantity.Plural(c.leftOut, "time")+", since it is bad without the fault too")
 	}
 	return strings.Join(parts, "; ")
 }

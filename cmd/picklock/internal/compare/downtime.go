@@ -14,7 +14,7 @@ const downtimeName = "downtime"
 const downtimeNote = `The longest time, in seconds, for which a fault kept healthy clients from a lock ` +
 	`that nobody used. Only enumerated cases count, whose faults last equally long for all locks. ` +
 	`A darker cell is a larger part of the lease. ` +
-	`"cut": a holder lost its hold before its work was done. "unsafe": the cell has an overlap or a stale write. ` +
+	`"cut": a holder lost its hold before its work was done. "unsafe": the cell has two holders or a stale write. ` +
 	`"stuck": `
 
 // downtime is the figure of what each cell costs.
@@ -37,7 +37,7 @@ func (c *cell) downtimeLabels() []chart.MatrixLabel {
 	}
 	idle := chart.MatrixLabel{Text: c.idleSeconds(), Fill: shade(c.longestIdle, c.lease)}
 	if c.bad[resultStuck] > 0 {
-		idle = chart.MatrixLabel{Text: resultStuck.word, Fill: fills[resultStuck]}
+		idle = chart.MatrixLabel{Text: resultStuck.name, Fill: fills[resultStuck]}
 	}
 	switch {
 	case c.bad[resultOverlap]+c.bad[resultStale] > 0: // so that a lock does not look good for being broken

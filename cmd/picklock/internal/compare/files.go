@@ -37,6 +37,7 @@ var fills = map[result]color.Color{
 	resultStale:   color.NRGBA{R: 247, G: 214, B: 120, A: 255},
 	resultStuck:   color.NRGBA{R: 150, G: 205, B: 240, A: 255},
 	resultRefused: color.NRGBA{R: 225, G: 175, B: 205, A: 255},
+	resultNoWorse: color.NRGBA{R: 232, G: 232, B: 232, A: 255},
 	resultFailed:  color.NRGBA{R: 200, G: 200, B: 200, A: 255},
 
 	resultNotLinearizable: color.NRGBA{R: 232, G: 122, B: 72, A: 255},
@@ -71,7 +72,7 @@ func (t *table) records() [][]string {
 	rows := [][]string{{
 		"lock", "fault", "runs", "overlap", "stale_write", "stuck", "failed", "seeds", "refused", "longest_overlap_seconds",
 		"fenced", "cut_short", "left_out", "longest_idle_seconds", "lease_seconds", "drawn", "gave_up",
-		"not_linearizable",
+		"not_linearizable", "fails_without_fault",
 	}}
 	for _, c := range t.applicable() {
 		record := []string{c.lock.String(), c.fault}
@@ -83,7 +84,7 @@ func (t *table) records() [][]string {
 		}
 		rows = append(rows, append(record, seconds(c.longestOverlap), strconv.Itoa(c.fenced), strconv.Itoa(c.cutShort),
 			strconv.Itoa(c.leftOut), seconds(c.longestIdle), seconds(c.lease), strconv.Itoa(c.drawnRuns()),
-			strconv.Itoa(c.gaveUp), strconv.Itoa(c.notLinearizable)))
+			strconv.Itoa(c.gaveUp), strconv.Itoa(c.notLinearizable), strconv.FormatBool(c.failsPlainly)))
 	}
 	return rows
 }
@@ -104,7 +105,7 @@ func (t *table) writeWitnesses(w io.Writer) error {
 		for _, r := range c.results() {
 			if c.bad[r] > 0 {
 				simplest := c.witnesses[r][0]
-				all = append(all, entry{c.lock.String(), c.fault, r.word, c.fault + "/" + simplest.Name, simplest.seed})
+				all = append(all, entry{c.lock.String(), c.fault, r.key, simplest.fullName(), simplest.seed})
 			}
 		}
 	}
@@ -113,24 +114,30 @@ func (t *table) writeWitnesses(w io.Writer) error {
 	return encoder.Encode(all)
 }
 
-// note is the legend as a paragraph.
+// note explains the results that the table has, but for those whose names say it all.
 func (t *table) note() string {
 	var parts []string
 	for _, r := range t.legend() {
-		parts = append(parts, fmt.Sprintf("\"%s\": %s.", r.word, r.meaning))
+		switch r {
+		case resultOverlap, resultStale, resultStuck, resultOK, resultElsewhere:
+		case resultNotLinearizable:
+			parts = append(parts, "* "+r.meaning+".")
+		default:
+			parts = append(parts, fmt.Sprintf("\"%s\": %s.", r.name, r.meaning))
+		}
 	}
 	return strings.Join(parts, " ")
 }
 
 func (t *table) matrix() *chart.Matrix {
 	m := t.matrixOf((*cell).labels)
-	m.Data, m.Note = t.records(), strings.Join(append([]string{t.note()}, t.summary()...), " ")
+	m.Data, m.Note = t.records(), strings.TrimSpace(t.note()+" "+t.leaseSentence())
 	return m
 }
 
 func (c *cell) labels() (all []chart.MatrixLabel) {
 	for _, r := range c.shownResults() {
-		all = append(all, chart.MatrixLabel{Text: r.word, Fill: fills[r]})
+		all = append(all, chart.MatrixLabel{Text: r.name, Fill: fills[r]})
 	}
 	return all
 }
@@ -138,7 +145,7 @@ func (c *cell) labels() (all []chart.MatrixLabel) {
 func (t *table) matrixOf(labels func(*cell) []chart.MatrixLabel) *chart.Matrix {
 	m := &chart.Matrix{}
 	for _, c := range t.columns {
-		m.Columns = append(m.Columns, c.name)
+		m.Columns = append(m.Columns, c.phrase())
 	}
 	for i, r := range t.rows {
 		if heading := t.heading(i); heading != "" {
@@ -166,7 +173,7 @@ func (t *table) writeMarkdown(w io.Writer) error {
 		}
 		text.WriteString("| " + markdownText(r.lock.String()) + " (" + strings.Join(t.notes(r), "; ") + ") |")
 		for _, c := range r.cells {
-			text.WriteString(" " + markdownText(strings.Join(wordsOf(c.shownResults()), ", ")) + " |")
+			text.WriteString(" " + markdownText(strings.Join(namesOf(c.shownResults()), ", ")) + " |")
 		}
 		text.WriteString("\n")
 	}

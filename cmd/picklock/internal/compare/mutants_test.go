@@ -95,7 +95,7 @@ func hasWorseRow(t *testing.T, mutant, lock string, seeds int) bool {
 			// The lock's cell has fewer draws, so the lock has to pass this very case too.
 			w := c.witnesses[r][0]
 			if filled(t, int(w.seed), []string{lock}, column+"/"+w.Name).rows[0].cells[0].bad[r] == 0 {
-				t.Logf("%s in %s/%s", r.word, column, w.Name)
+				t.Logf("%s in %s/%s", r.name, column, w.Name)
 				return true
 			}
 		}

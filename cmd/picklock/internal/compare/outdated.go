@@ -7,7 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"strings"
+	"slices"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/plots"
 	"github.com/picklock-dev/picklock/internal/base/disk"
@@ -18,7 +18,13 @@ import (
 
 const runsFolder = "runs"
 
-var resultFolder = regexp.MustCompile(`^(` + strings.Join(wordsOf(anomalyResults), "|") + `)(-\d+)?$`)
+// isResultFolder reports whether a directory has a name that freePlace can have given it.
+func isResultFolder(name string) bool {
+	key := numberSuffix.ReplaceAllString(name, "")
+	return slices.ContainsFunc(anomalyResults, func(r result) bool { return r.key == key })
+}
+
+var numberSuffix = regexp.MustCompile(`-\d+$`)
 
 // removeOutdated removes the counterexamples and plots of an earlier table, and nothing that the user has added.
 func removeOutdated(folder string) error {
@@ -28,7 +34,7 @@ func removeOutdated(folder string) error {
 	}
 	for _, replay := range replays {
 		place := filepath.Dir(filepath.FromSlash(replay))
-		if !resultFolder.MatchString(filepath.Base(place)) || !untouched(filepath.Join(folder, place)) {
+		if !isResultFolder(filepath.Base(place)) || !untouched(filepath.Join(folder, place)) {
 			continue
 		}
 		if err := os.RemoveAll(filepath.Join(folder, place)); err != nil {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/anomaly"
@@ -61,18 +62,35 @@ func sampleCell(l lock, fault, letters string) *cell {
 const everyKind = "ok ? OWS F O*WS OWS OWS OWS OWS OW OW OW OWR OWSR OWS -"
 
 func TestRowInWords(t *testing.T) {
+	table := sample([2]string{"mine", "ok ? O*W OW S O* R -"})
+	race := diagnosis{headline: "a race", line: "lock.go:20", overlap: checker.Violated}
+	save := func(column int, r result, d diagnosis) {
+		table.rows[0].cells[column].saved[r] = counterexample{diagnosis: d, place: "saved"}
+	}
+	save(2, resultOverlap, race)
+	save(2, resultStale, race)
+	save(3, resultOverlap, diagnosis{headline: "an expiry", overlap: checker.Holds})
+	save(3, resultStale, diagnosis{headline: "a race", line: "lock.go:9", overlap: checker.Holds})
+	save(4, resultStuck, diagnosis{})
+	save(5, resultOverlap, race)
 	var out strings.Builder
-	terminal{out: &out}.writeRow(sample([2]string{"mine", "ok ? O*W O S -"}), 0)
+	terminal{out: &out}.writeRow(table, 0)
 	const want = `
 YOUR LOCKS
 
-mine: a lease of 10s (4 histories)
-  two holders, not linearizable  timeout
-  two holders                    crash
-  stale write                    timeout
-  stuck although free            pause
-  not tested                     long-work
-  survives                       plain contention
+mine: a lease of 10s (6 histories)
+  1. A race (lock.go:9, lock.go:20)
+     two holders, not linearizable (also stale write); seen with timeout,
+       slow-request
+     two holders, but linearizable (also stale write); seen with crash
+  2. An expiry
+     two holders, but linearizable; seen with crash
+  3. The cause has no name; the counterexample has the facts
+     stuck; seen with pause
+  4. The cause is unknown, since the run did not repeat
+     token refused; seen with lost-request
+  Not tested with: long-work
+  Ok, as far as tested, with: plain contention
 `
 	if out.String() != want {
 		t.Error(&out)
@@ -89,8 +107,8 @@ func TestTextFitsItsWidth(t *testing.T) {
 				t.Errorf("a line has more than %d columns: %s", width, line)
 			}
 		}
-		if got := strings.Count(out.String(), "server-outage"); got != 3 {
-			t.Errorf("server-outage has %d of its 3 results in %d columns:\n%s", got, width, &out)
+		if got := strings.Count(out.String(), "server-outage"); got != 1 {
+			t.Errorf("server-outage is named %d times in %d columns:\n%s", got, width, &out)
 		}
 	}
 }
@@ -99,11 +117,12 @@ func TestTextFitsItsWidth(t *testing.T) {
 func TestRowsAreToldWhenComplete(t *testing.T) {
 	table := planned(t, 1, []string{"redis/setnx-px", "zk/herd", "zk/polling"}, "long-work")
 	var order, runsThen []int
-	err := table.fill(t.Context(), func(int, int) {}, func(row int) {
+	err := table.fill(t.Context(), func(int, int) {}, func(row int) error {
 		order, runsThen = append(order, row), append(runsThen, histories(table.rows[row].applicable()))
 		if last := histories(table.rows[2].applicable()); row == 0 && last > 0 {
 			t.Errorf("the last row had %d runs by then", last)
 		}
+		return nil
 	})
 	if err != nil || !slices.Equal(order, []int{0, 1, 2}) {
 		t.Fatal(order, err)
@@ -126,18 +145,38 @@ func TestSummary(t *testing.T) {
 func TestInterruptKeepsTheTable(t *testing.T) {
 	table, dir := filled(t, 1, []string{"redis/getset-classic"}, "long-work"), t.TempDir()
 	ctx, interrupt := context.WithCancel(t.Context())
-	interrupt()
-	cmd := &cobra.Command{}
+	cmd, counterexamples := &cobra.Command{}, &staging{folder: dir}
 	cmd.SetContext(ctx)
 	cmd.SetErr(io.Discard)
-	if (&command{plots: true}).write(cmd, table, dir) == nil {
+	if err := table.saveCounterexamples(cmd, table.rows[0], counterexamples); err != nil {
+		t.Fatal(err)
+	}
+	interrupt()
+	withPlots := &command{flags: source.SearchFlags{In: &source.LockSource{}}, plots: true}
+	if withPlots.write(cmd, table, counterexamples) == nil {
 		t.Error("the interrupt is not reported")
 	}
-	for _, file := range []string{pageFile, "compare.csv", "compare.md"} {
+	report := "runs/long-work/redis-getset-classic/overlap/report.html"
+	for file, want := range map[string]string{
+		pageFile: report, report: "<title>", "compare.csv": "redis/getset-classic", "compare.md": "redis/getset-classic",
+	} {
 		text, err := os.ReadFile(filepath.Join(dir, file))
-		if !strings.Contains(string(text), "redis/getset-classic") || strings.Contains(string(text), "report.html") {
-			t.Errorf("%s lacks the row, or links to a counterexample that was not saved: %v", file, err)
+		if !strings.Contains(string(text), want) {
+			t.Errorf("%s lacks %q: %v", file, want, err)
 		}
+	}
+}
+
+func TestUnfinishedTableLeavesNothing(t *testing.T) {
+	table, dir := filled(t, 1, []string{"redis/getset-classic"}, "long-work"), filepath.Join(t.TempDir(), "new")
+	cmd, counterexamples := &cobra.Command{}, &staging{folder: dir}
+	cmd.SetContext(t.Context())
+	if err := table.saveCounterexamples(cmd, table.rows[0], counterexamples); err != nil || counterexamples.kept == 0 {
+		t.Fatal(counterexamples.kept, err)
+	}
+	counterexamples.discard()
+	if _, err := os.Stat(dir); err == nil {
+		t.Error("the output directory was left")
 	}
 }
 

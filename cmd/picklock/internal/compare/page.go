@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"html/template"
 	"io"
+	"strings"
 
 	"gonum.org/v1/plot/vg"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/theme"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 )
@@ -32,23 +34,32 @@ type pageData struct {
 	Plots    []pagePlot
 }
 
-type pageTerm struct{ Name, About string }
+type pageTerm struct{ Name, Phrase, About string }
 
 type pageRow struct {
 	Name, Heading string
 	Notes         []string
 	Cells         [][]pageLabel
+	Flaws         []pageFlaw
+	Others        []string
+}
+
+type pageFlaw struct {
+	Sentence string
+	Effects  []pageEffect
+}
+
+// pageEffect links each fault to its counterexample.
+type pageEffect struct {
+	Text, Class string
+	Faults      []pageLabel
 }
 
 // pageLabel shows a result. Link leads to the details of its cell.
 type pageLabel struct{ Text, Class, Title, Link string }
 
 func (r result) label(link string) pageLabel {
-	class := r.word
-	if r == resultNotLinearizable {
-		class = resultOverlap.word + " not-linearizable"
-	}
-	return pageLabel{Text: r.word, Class: class, Title: r.meaning, Link: link}
+	return pageLabel{Text: r.name, Class: r.key, Title: r.meaning, Link: link}
 }
 
 type pagePlot struct {
@@ -62,10 +73,11 @@ func (t *table) writePage(w io.Writer, plots []plot) error {
 		page.Failures = append(page.Failures, visible.Line(failure))
 	}
 	for _, c := range t.columns {
-		page.Columns = append(page.Columns, pageTerm{c.name, visible.Line(c.about)})
+		page.Columns = append(page.Columns, pageTerm{c.name, c.phrase(), visible.Line(c.about)})
 	}
 	for i, r := range t.rows {
 		shown := pageRow{Name: visible.Line(r.lock.String()), Notes: t.notes(r), Heading: t.heading(i)}
+		shown.Flaws, shown.Others = t.pageFlaws(r)
 		for k, c := range r.cells {
 			id := ""
 			if c != nil {
@@ -99,4 +111,26 @@ func pageLabels(c *cell, id string) (all []pageLabel) {
 		all = append(all, r.label(id))
 	}
 	return all
+}
+
+func (t *table) pageFlaws(r row) (flaws []pageFlaw, others []string) {
+	for _, f := range t.flaws(r) {
+		shown := pageFlaw{Sentence: visible.Line(f.sentence())}
+		for _, e := range f.effects() {
+			effect := pageEffect{Text: e.String(), Class: e.sightings[0].results[0].key}
+			for _, s := range e.sightings {
+				fault := pageLabel{Text: s.column.phrase(), Title: s.saved.summary}
+				if s.saved.place != "" {
+					fault.Link = s.saved.link(cli.ReportFile)
+				}
+				effect.Faults = append(effect.Faults, fault)
+			}
+			shown.Effects = append(shown.Effects, effect)
+		}
+		flaws = append(flaws, shown)
+	}
+	for _, o := range t.otherResults(r) {
+		others = append(others, o.lead+": "+strings.Join(o.faults, ", "))
+	}
+	return flaws, others
 }

@@ -20,12 +20,16 @@ const mostTracedSteps = 3000
 // repeatOnTime begins that stage.
 func (s *schedule) repeatOnTime(c *cell) {
 	c.repeated = true
-	for _, r := range anomalyResults {
-		s.repeatWitness(c, r, 0, func() {}) // it stays in its cell, and its counterexample says that waiters were late
-	}
+	s.repeatWitnesses(c)
 	// A lock that counts its lease from its first attempt gives up only because it overslept.
 	s.repeatWitness(c, resultGivesUp, 0, c.forgetGivingUp)
 	s.repeatWait(c, 0)
+}
+
+func (s *schedule) repeatWitnesses(c *cell) {
+	for _, r := range anomalyResults {
+		s.repeatWitness(c, r, 0, func() {}) // it stays in its cell, and its counterexample says that waiters were late
+	}
 }
 
 // repeatWitness tries the witnesses of a result from the i-th on, until one has it on time too. That one then comes
@@ -83,7 +87,7 @@ func (s *schedule) repeatWait(c *cell, i int) {
 		return
 	}
 	w := c.lateWaits[i]
-	s.runOnTime(c, cases.Case{Scenario: c.groups[w.group].Control}, w.seed, func(control *trial.Result) {
+	s.runOnTime(c, cases.Case{Scenario: c.groups[w.group].ControlScenario()}, w.seed, func(control *trial.Result) {
 		s.runOnTime(c, w.Case, w.seed, func(punctual *trial.Result) {
 			if punctual.Counts {
 				c.longestIdle = max(c.longestIdle, punctual.Beyond(control.Cost).LongestIdle)

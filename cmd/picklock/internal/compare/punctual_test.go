@@ -24,7 +24,7 @@ func repeatedCell(t *testing.T, late trial.Result, onTime func(seed uint64) tria
 	for seed := range scenarios.SeedsUpTo(3).All() {
 		c.add(c.record(0, of), of, seed, new(late))
 	}
-	s := &schedule{table: table, punctual: map[string]*sharedRun{}, complete: func(int) {}}
+	s := &schedule{table: table, punctual: map[string]*sharedRun{}, complete: func(int) error { return nil }}
 	c.search.Search = nil
 	s.repeatOnTime(c)
 	for len(s.ready) > 0 {
@@ -58,7 +58,7 @@ func TestResultThatNeedsLateWaitersStays(t *testing.T) {
 		late := trial.Result{Anomalies: []anomaly.Kind{r.kind}}
 		c := repeatedCell(t, late, func(uint64) trial.Result { return trial.Result{} })
 		if !slices.Equal(c.results(), []result{r}) || c.witnesses[r][0].punctual {
-			t.Errorf("%s has become %v, or counts as punctual", r.word, wordsOf(c.results()))
+			t.Errorf("%s has become %v, or counts as punctual", r.name, namesOf(c.results()))
 		}
 	}
 }
@@ -67,7 +67,7 @@ func TestGivingUpIsACostOfPunctualWaiters(t *testing.T) {
 	cut := trial.Result{Cost: trial.Cost{CutShort: true}}
 	for want, onTime := range map[result]trial.Result{resultGivesUp: cut, resultOK: {}} {
 		if c := repeatedCell(t, cut, func(uint64) trial.Result { return onTime }); c.results()[0] != want {
-			t.Errorf("%v, want %s", wordsOf(c.results()), want.word)
+			t.Errorf("%v, want %s", namesOf(c.results()), want.name)
 		}
 	}
 }

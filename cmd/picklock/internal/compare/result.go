@@ -8,61 +8,57 @@ import (
 
 // result is one thing that a cell can say.
 type result struct {
-	// word stands in a cell, and phrase in the terminal, which has no legend.
-	word, phrase string
-	// meaning is the legend of all outputs.
-	meaning string
-	kind    anomaly.Kind // if it is one
+	// name is for people, in every output. key names its directory, its entry in cases.json and its style on the page.
+	name, key string
+	meaning   string
+	kind      anomaly.Kind // if it is one
 }
 
 var (
 	resultOverlap = result{
-		"overlap", "two holders", "two clients relied on the lock at once, which violates mutual exclusion",
+		"two holders", "overlap", "two clients relied on the lock at once, which violates mutual exclusion",
 		anomaly.Overlap,
 	}
 	// resultNotLinearizable is shown in place of resultOverlap.
 	resultNotLinearizable = result{
-		"overlap*", "two holders, not linearizable",
-		"an overlap that is not linearizable either: the second grant came within the first holder's lease",
-		anomaly.Overlap,
+		"two holders*", "overlap not-linearizable",
+		"not linearizable, since the first hold had not expired", anomaly.Overlap,
 	}
 	resultStale = result{
-		"stale", "stale write", "the resource accepted a write of a former holder", anomaly.StaleWrite,
+		"stale write", "stale", "a former holder overwrote a later holder's data", anomaly.StaleWrite,
 	}
 	resultStuck = result{
-		"stuck", "stuck although free",
-		"after the faults, a client waited in vain for the free lock, by default for 12 leases", anomaly.Stuck,
+		"stuck", "stuck", "after the faults, a client waited in vain for the free lock, by default for 12 leases",
+		anomaly.Stuck,
 	}
 	resultRefused = result{
-		"refused", "holder's token refused", "the resource rejected the token of the rightful holder", anomaly.Refused,
+		"token refused", "refused", "the data store rejected the holder's fencing token", anomaly.Refused,
 	}
-	resultFailed = result{"failed", "run did not finish", "a run did not finish", ""}
+	resultFailed = result{"failed", "failed", "a run did not finish", ""}
 
-	resultOK     = result{"ok", "survives", "none of these happened in any case that was tried", ""}
+	resultOK     = result{"ok", "ok", "nothing was found in the cases that were tried", ""}
 	resultFenced = result{
-		"fenced", "safe only with tokens", "ok, but only the resource's token check stopped a late write", "",
+		"needs tokens", "fenced", "ok, if the data store checks the lock's fencing tokens", "",
 	}
 	resultGivesUp = result{
-		"gives up", "gives up its work", "ok, but without any fault the holder had to give up its work", "",
+		"gives up", "gives-up", "ok, but a holder must give up its work without any fault", "",
 	}
 
-	resultNotTested = result{"not tested", "not tested", "no fault hit a contended lock that works without it", ""}
-	resultElsewhere = result{"-", "", "the fault is for the other kind of server", ""}
+	resultNoWorse   = result{"no worse", "no-worse", "the lock fails in plain contention, and the fault added nothing", ""}
+	resultNotTested = result{"not tested", "not-tested", "no fault hit a contended lock that works without it", ""}
+	resultElsewhere = result{"-", "elsewhere", "the fault is for the other kind of server", ""}
 
 	goodResults    = []result{resultOK, resultFenced, resultGivesUp}
 	anomalyResults = []result{resultOverlap, resultStale, resultStuck, resultRefused}
-	// allResults has the worst first.
-	allResults = []result{
-		resultNotLinearizable, resultOverlap, resultStale, resultStuck, resultRefused, resultFailed, resultNotTested,
-		resultFenced, resultGivesUp, resultOK,
-	}
+	// resultsWithoutFlaw are those that have no counterexample, the worst first.
+	resultsWithoutFlaw = []result{resultFailed, resultNoWorse, resultNotTested, resultFenced, resultGivesUp, resultOK}
 )
 
-func wordsOf(results []result) (words []string) {
+func namesOf(results []result) (names []string) {
 	for _, r := range results {
-		words = append(words, r.word)
+		names = append(names, r.name)
 	}
-	return words
+	return names
 }
 
 // shown is a result as people see it.
@@ -87,18 +83,18 @@ func (c *cell) shownResults() []result {
 // fullLegend has an overlap before its refinement, and "ok" after the results that it rules out.
 var fullLegend = []result{
 	resultOverlap, resultNotLinearizable, resultStale, resultStuck, resultRefused, resultOK, resultFenced, resultGivesUp,
-	resultFailed, resultNotTested, resultElsewhere,
+	resultNoWorse, resultFailed, resultNotTested, resultElsewhere,
 }
 
-// legend lists the anomalies, and the other results that the table has.
+// legend lists the results that the table has.
 func (t *table) legend() []result {
 	used := map[result]bool{}
 	for _, r := range t.rows {
 		for _, c := range r.cells {
-			for _, result := range c.results() {
+			for _, result := range slices.Concat(c.results(), c.shownResults()) {
 				used[result] = true
 			}
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(fullLegend), func(r result) bool { return r.kind == "" && !used[r] })
+	return slices.DeleteFunc(slices.Clone(fullLegend), func(r result) bool { return !used[r] })
 }

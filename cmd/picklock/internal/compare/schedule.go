@@ -16,7 +16,7 @@ import (
 //
 //	control -> survey -> a case for each moment
 //
-// If the control is bad, the cases would say nothing about their fault, and are not run.
+// If the control is bad, a case counts only for what its fault has added; see noteControl.
 type batch struct {
 	cell  *cell
 	group int
@@ -37,14 +37,14 @@ type schedule struct {
 	err   error
 	// punctual has the runs in which no waiter oversleeps.
 	punctual map[string]*sharedRun
-	// complete has been told of so many rows.
-	complete func(row int)
-	told     int
+	// complete has been told of so many rows, and so many have had their controls credited.
+	complete       func(row int) error
+	told, credited int
 }
 
 // fill makes the runs of all cells. It tells how many batches of all it has begun, and the index of each row, in order,
 // as soon as that is complete.
-func (t *table) fill(ctx context.Context, progress func(begun, all int), complete func(row int)) error {
+func (t *table) fill(ctx context.Context, progress func(begun, all int), complete func(row int) error) error {
 	all, begun := 0, 0
 	for b := range t.batches {
 		b.cell.pending++
@@ -94,8 +94,9 @@ func (s *schedule) begin(b batch) {
 	if c.search.Search != nil && b.group == 0 && b.seed == s.table.seeds.At(0) {
 		s.surveyForSearch(b)
 	}
-	s.share(b, g.Control, func(control *trial.Result) {
-		if control.Anomalies != nil {
+	s.share(b, g.ControlScenario(), func(control *trial.Result) {
+		canCompare := c.noteControl(g.Control, b.seed, control)
+		if !canCompare {
 			c.leaveOut(c.record(b.group, cases.Case{Name: g.Name}))
 			return
 		}
@@ -104,9 +105,8 @@ func (s *schedule) begin(b batch) {
 			s.err = cmp.Or(s.err, err)
 			for _, each := range all {
 				s.run(c, each, b.seed, func(r *trial.Result) {
-					r.Cost = r.Beyond(control.Cost)
-					c.add(c.record(b.group, each), each, b.seed, r)
-					if r.Counts && !g.SeveralFaults {
+					c.addBeyond(c.record(b.group, each), each, b.seed, r, control)
+					if r.Counts && !g.SeveralFaults && control.Anomalies == nil {
 						c.noteWait(witness{Case: each, Result: r, group: b.group, seed: b.seed}, control)
 					}
 				})
@@ -141,8 +141,18 @@ func (s *schedule) settle(c *cell) {
 		s.repeatOnTime(c)
 		c.pending--
 	}
-	for rows := s.table.rows; s.err == nil && s.told < len(rows) && rows[s.told].complete(); s.told++ {
-		s.complete(s.told)
+	s.tellCompleteRows()
+}
+
+func (s *schedule) tellCompleteRows() {
+	for rows := s.table.rows; s.err == nil && s.told < len(rows) && rows[s.told].complete(); {
+		if s.credited == s.told { // this can give the row further runs
+			s.credited++
+			s.creditControls(rows[s.told])
+			continue
+		}
+		s.err = s.complete(s.told)
+		s.told++
 	}
 }
 

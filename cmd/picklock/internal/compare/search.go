@@ -95,13 +95,13 @@ func (s *schedule) draw(c *cell, seed, number uint64, attempts int) {
 		case control == nil || r.Anomalies == nil && !r.Fenced:
 			c.add(tried, drawn, seed, r)
 		default:
-			s.run(c, cases.Case{Scenario: control}, seed, func(without *trial.Result) {
-				if without.Anomalies != nil {
+			s.run(c, control.Case, seed, func(without *trial.Result) {
+				canCompare := c.noteControl(control, seed, without)
+				if !canCompare {
 					c.leaveOut(tried)
 					return
 				}
-				r.Cost = r.Beyond(without.Cost)
-				c.add(tried, drawn, seed, r)
+				c.addBeyond(tried, drawn, seed, r, without)
 			})
 		}
 	})

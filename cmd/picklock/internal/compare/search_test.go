@@ -24,8 +24,8 @@ func TestDeepSearch(t *testing.T) {
 			for _, deep := range searched(t, draws/drawsPerSeed, drawsPerSeed, []string{lock.String()}, good...).applicable() {
 				c := cellOf(t, lock.String(), deep.fault)
 				if !slices.Equal(deep.results(), c.results()) || deep.drawnRuns() < draws/2 {
-					t.Errorf("%s is %v, but %v after %d drawn cases", c.fault, wordsOf(c.results()),
-						wordsOf(deep.results()), deep.drawnRuns())
+					t.Errorf("%s is %v, but %v after %d drawn cases", c.fault, namesOf(c.results()),
+						namesOf(deep.results()), deep.drawnRuns())
 				}
 			}
 		})
@@ -65,7 +65,7 @@ func TestDrawThatIsBadWithoutItsFaultIsLeftOut(t *testing.T) {
 	long.ForChange(t)
 	file := drawnColumn(t, "clock store step +1ms WHEN")
 	c := searched(t, defaultSeeds, drawsPerSeed, []string{"redis/redlock!half-is-enough"}, file).rows[0].cells[0]
-	if !c.survived() || c.leftOut == 0 {
+	if c.results()[0] != resultNoWorse || c.leftOut == 0 {
 		t.Errorf("%+v", c.tally)
 	}
 }

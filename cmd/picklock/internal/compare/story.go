@@ -1,9 +1,9 @@
 package compare
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
@@ -11,56 +11,160 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/tolerance"
 	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
-// storyOf is the counterexample of an anomaly for which the checker has no violation.
-func storyOf(outcome *runner.Outcome, a anomaly.Anomaly) story.Story {
+// explanation is the counterexample of an anomaly, with its cause in short.
+type explanation struct {
+	story.Story
+	diagnosis
+
+	// choice is the checker's violation for the anomaly, if isViolation. ofChecker says that the story is also the
+	// checker's own, so that its defect and its fix apply.
+	choice                 runner.Choice
+	isViolation, ofChecker bool
+}
+
+// The causes that a CI check has no name for.
+const (
+	outlivesLease = "a holder outlives its lease, since the lock gives it neither a deadline nor a loss signal"
+	adoptsOldNode = "an acquire succeeds through a node of an earlier session, which then expires"
+	lacksTokens   = "the lock has no fencing tokens, so nothing stops a former holder's late write"
+	tokensFall    = "a later holder's fencing token is not above an earlier holder's"
+)
+
+func (v verdicts) explain(outcome *runner.Outcome, a anomaly.Anomaly) (x explanation) {
+	choice, violated := violationOf(outcome, a)
+	if violated {
+		x = explainViolation(outcome, choice)
+	} else {
+		x = v.explainUnreported(outcome, a)
+	}
+	if a.Kind == anomaly.Overlap {
+		x.overlap = v.on(a)
+	}
+	return x
+}
+
+func explainViolation(outcome *runner.Outcome, choice runner.Choice) explanation {
+	x := explanation{Story: unexcused(outcome, artifact.Story(outcome, choice)), choice: choice, isViolation: true}
+	if facts := outlastedLease(outcome, choice.Violation); facts != "" {
+		x.conclude(outlivesLease, facts)
+		x.Mechanism, x.choice.Finding = "", nil
+		return x
+	}
+	x.diagnosis, x.ofChecker = diagnose(outcome, choice), true
+	return x
+}
+
+// conclude replaces the usual cause, which looks for a bug in the lock.
+func (x *explanation) conclude(headline, facts string) {
+	x.diagnosis, x.Conclusion, x.Source = diagnosis{headline: headline}, headline, story.Source{}
+	if facts != "" {
+		x.Conclusion += ": " + facts
+	}
+}
+
+// diagnose gives the headline and the line that a CI check would print.
+func diagnose(outcome *runner.Outcome, choice runner.Choice) diagnosis {
+	if outcome.Evidence == nil {
+		return diagnosis{}
+	}
+	found := cause.Join(outcome.Timeline, outcome.Timeline.Header.Lock, outcome.Evidence).Explain(choice.Violation)
+	if found.Kind == nil {
+		return diagnosis{}
+	}
+	defect := found.Defect(choice.Property, choice.Violation)
+	if strings.Contains(defect.Name, "/lost/") { // the line only wrote what the server has lost
+		return diagnosis{headline: defect.About}
+	}
+	return diagnosis{headline: defect.About, line: defect.Site()}
+}
+
+// explainUnreported is for an anomaly for which the checker has no violation.
+func (v verdicts) explainUnreported(outcome *runner.Outcome, a anomaly.Anomaly) explanation {
 	h := &outcome.Timeline.Header
-	choice, cause := choiceOf(h, a), ""
-	switch a.Kind {
-	case anomaly.StaleWrite:
-		cause = "the lock has no fencing tokens, so the resource cannot tell a former holder from the present one"
-		if stale, newer := a.Events[4].Token, a.Events[3].Token; stale != 0 {
-			cause = fmt.Sprintf("the former holder's fencing token %d is not below the later holder's, %d", stale, newer)
+	choice := choiceOf(h, a)
+	excused, isExcused := excusedOverlap(outcome, a)
+	if isExcused {
+		choice.Violation = excused.Overlap
+	}
+	x := explanation{Story: unexcused(outcome, artifact.Story(outcome, choice))}
+	x.Title = fmt.Sprintf("%s: scenario %s, %s", resultOf(a.Kind).name, h.Scenario, visible.Line(h.Implementation))
+	switch {
+	case a.Kind == anomaly.StaleWrite:
+		v.concludeStaleWrite(&x, outcome, a)
+	case a.Kind == anomaly.Refused:
+		x.conclude(tokensFall, fmt.Sprintf("it is %d after %d", a.Events[4].Token, a.Events[3].Token))
+	case isExcused:
+		x.diagnosis = diagnose(outcome, choice)
+		x.concludeExcused(outcome, a, excused.Limitation, v.on(a))
+	default:
+		x.diagnosis = diagnose(outcome, choice)
+	}
+	return x
+}
+
+// concludeStaleWrite blames the cause of an overlap for a write that merely follows from it.
+func (v verdicts) concludeStaleWrite(x *explanation, outcome *runner.Outcome, a anomaly.Anomaly) {
+	stale, newer := a.Events[4].Token, a.Events[3].Token
+	overlap := v.report.OverlapBehind(a)
+	switch {
+	case overlap != nil:
+		behind := v.explain(outcome, *overlap)
+		x.Conclusion = "the write follows from the overlap that began at " + quantity.Seconds(overlap.From)
+		if behind.Conclusion != "" {
+			x.Conclusion += ", in which " + behind.Conclusion
 		}
-	case anomaly.Refused:
-		cause = fmt.Sprintf("the holder's fencing token %d is below an earlier holder's, %d", a.Events[4].Token,
-			a.Events[3].Token)
-	case anomaly.Overlap:
-		// The verdicts of another process come without their excused overlaps.
-		for _, v := range outcome.Timeline.Check(outcome.Judging) {
-			i := slices.IndexFunc(v.ExcusedOverlaps, func(e checker.ExcusedOverlap) bool { return coincides(e.Overlap, a) })
-			if v.Property == checker.MutualExclusion && i >= 0 {
-				excused := v.ExcusedOverlaps[i]
-				choice.Violation = excused.Overlap
-				cause = excused.Limitation.Text
-				switch excused.Limitation.Name {
-				case "no-loss-signal":
-					cause = uninformedHolder(outcome.Timeline.History, a)
-				case "stale-session":
-					cause = cmp.Or(earlierSession(outcome.Evidence, a), cause)
-				}
-			}
+		x.diagnosis, x.Source = behind.diagnosis, behind.Source
+	case stale == 0:
+		x.conclude(lacksTokens, "")
+	default:
+		x.conclude(tokensFall, fmt.Sprintf("it is %d after %d", newer, stale))
+	}
+}
+
+// concludeExcused puts the limitation in place of the usual cause, if the first hold has expired. Otherwise the fault
+// that excuses the overlap need not be its cause.
+func (x *explanation) concludeExcused(
+	outcome *runner.Outcome, a anomaly.Anomaly, limitation checker.Limitation, linearizable checker.Result,
+) {
+	adopted := earlierSession(outcome.Evidence, a)
+	switch {
+	case limitation.Name == "stale-session" && adopted != "":
+		x.conclude(adoptsOldNode, adopted)
+	case linearizable == checker.Violated:
+	case limitation.Name != "no-loss-signal":
+		x.conclude(limitation.Text, "")
+	default:
+		if facts := uninformedHolder(outcome.Timeline.History, a); facts != "" {
+			x.conclude(outlivesLease, facts)
 		}
 	}
-	s := unexcused(outcome, artifact.Story(outcome, choice))
-	s.Title = fmt.Sprintf("%s: scenario %s, %s", a.Kind, h.Scenario, visible.Line(h.Implementation))
-	if cause != "" { // the usual one looks for a bug in the lock
-		s.Conclusion, s.Source = cause, story.Source{}
+}
+
+// excusedOverlap checks the run again, since the verdicts of another process come without their excused overlaps.
+func excusedOverlap(outcome *runner.Outcome, a anomaly.Anomaly) (excused checker.ExcusedOverlap, found bool) {
+	if a.Kind != anomaly.Overlap {
+		return excused, false
 	}
-	return s
+	options := outcome.Judging
+	options.Properties = []checker.Property{checker.MutualExclusion}
+	for _, v := range outcome.Timeline.Check(options) {
+		i := slices.IndexFunc(v.ExcusedOverlaps, func(e checker.ExcusedOverlap) bool { return coincides(e.Overlap, a) })
+		if i >= 0 {
+			return v.ExcusedOverlaps[i], true
+		}
+	}
+	return excused, false
 }
 
 // Story is the counterexample of a violation in a run of the table.
 func Story(outcome *runner.Outcome, choice runner.Choice) story.Story {
-	s := unexcused(outcome, artifact.Story(outcome, choice))
-	if cause := outlastedLease(outcome, choice.Violation); cause != "" {
-		s.Conclusion, s.Mechanism, s.Source = cause, "", story.Source{}
-	}
-	return s
+	return explainViolation(outcome, choice).Story
 }
 
 // unexcused makes the counterexample of a CI check into one of the table.
@@ -78,10 +182,10 @@ func unexcused(outcome *runner.Outcome, s story.Story) story.Story {
 // lease cannot have been over.
 func uninformedHolder(h *history.History, a anomaly.Anomaly) string {
 	grant, lease := a.Events[0], h.Header.Lease
-	cause := fmt.Sprintf("%s had held for %s with a lease of %s, and its lock gave it neither a deadline nor a "+
-		"loss signal", grant.Node, quantity.Length(a.From-grant.Time), quantity.Length(lease))
+	facts := fmt.Sprintf("%s had held for %s with a lease of %s", grant.Node, quantity.Length(a.From-grant.Time),
+		quantity.Length(lease))
 	if a.From-grant.Time >= lease-tolerance.Clock(lease) {
-		return cause
+		return facts
 	}
 	for _, e := range slices.Backward(h.Events) {
 		if e.Index > grant.Index || e.F != history.Request || e.Node != grant.Node || e.Effect == nil || e.Aside {
@@ -90,7 +194,7 @@ func uninformedHolder(h *history.History, a anomaly.Anomaly) string {
 		if a.From-e.Time < lease {
 			break
 		}
-		return cause + fmt.Sprintf("; the grant came late, %s after the server had executed its %s",
+		return facts + fmt.Sprintf("; the grant came late, %s after the server had executed its %s",
 			quantity.Length(grant.Time-e.Time), visible.Line(e.Command))
 	}
 	return ""

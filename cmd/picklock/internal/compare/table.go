@@ -92,7 +92,7 @@ func (t *table) failures() (all []string) {
 		w := c.witnesses[resultFailed][0]
 		if reason := [2]string{c.lock.String(), firstLine(w.Failure)}; !told[reason] {
 			told[reason] = true
-			all = append(all, fmt.Sprintf("%s failed in seed %d of %s/%s: %s", c.lock, w.seed, c.fault, w.Name, reason[1]))
+			all = append(all, fmt.Sprintf("%s failed in seed %d of %s: %s", c.lock, w.seed, w.fullName(), reason[1]))
 		}
 	}
 	return all

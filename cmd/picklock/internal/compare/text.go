@@ -15,17 +15,13 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
-const (
-	defaultWidth = 80
-	// leastListWidth is the room that the faults need beside their result.
-	leastListWidth = 24
-)
+const defaultWidth = 80
 
-const introduction = "Each lock meets the same faults in a simulation. Porcupine checks every history for mutual " +
-	"exclusion: did two clients hold the lock at once? If so, it also checks linearizability: can a correct lock " +
-	"whose lease ran out have given these grants?"
+const introduction = "Each lock meets the same faults in a simulation, while its holders write to a data store. " +
+	"Porcupine checks every history for mutual exclusion: did two clients hold the lock at once? If so, it also " +
+	"checks linearizability: had the first hold expired, so that even a correct lock could do that?"
 
-// terminal lists what is wrong with each lock, in words.
+// terminal lists the flaws of each lock.
 type terminal struct {
 	out   io.Writer
 	width int // 0 for the default
@@ -61,32 +57,40 @@ func (w terminal) writeRow(t *table, i int) {
 	}
 	count := "(" + historyCount(r.applicable()) + ")"
 	w.wrap("", "    ", append(strings.Fields(visible.Line(title)), count))
-	for _, result := range allResults {
+	for n, f := range t.flaws(r) {
+		w.writeFlaw(n+1, f)
+	}
+	for _, o := range t.otherResults(r) {
+		w.wrap("  ", "     ", slices.Concat(strings.Fields(o.lead+":"), withCommas(o.faults)))
+	}
+}
+
+func (w terminal) writeFlaw(number int, f *flaw) {
+	head := fmt.Sprintf("  %d. ", number)
+	indent := strings.Repeat(" ", len(head))
+	w.wrap(head, indent, strings.Fields(visible.Line(f.sentence())))
+	for _, e := range f.effects() {
 		var faults []string
-		for k, c := range r.cells {
-			if slices.Contains(c.shownResults(), result) {
-				faults = append(faults, t.columns[k].phrase()+",")
-			}
+		for _, s := range e.sightings {
+			faults = append(faults, s.column.phrase())
 		}
-		if faults != nil {
-			faults[len(faults)-1] = strings.TrimSuffix(faults[len(faults)-1], ",")
-			w.writeResult(result, faults)
-		}
+		w.wrap(indent, indent+"  ", slices.Concat(strings.Fields(e.String()+";"), []string{"seen with"}, withCommas(faults)))
 	}
 }
 
-func (w terminal) writeResult(r result, faults []string) {
-	head := fmt.Sprintf("  %-*s  ", len(resultNotLinearizable.phrase), r.phrase)
-	if cmp.Or(w.width, defaultWidth)-len(head) < leastListWidth {
-		fmt.Fprintln(w.out, strings.TrimRight(head, " "))
-		head = "    "
+func withCommas(items []string) (parts []string) {
+	for i, item := range items {
+		if i < len(items)-1 {
+			item += ","
+		}
+		parts = append(parts, item)
 	}
-	w.wrap(head, strings.Repeat(" ", len(head)), faults)
+	return parts
 }
 
-// phrase names a column in a list, where "survives none" would say the opposite of what is meant.
+// phrase names a column for people, since "ok with none" would say the opposite of what is meant.
 func (c column) phrase() string {
-	if c.Word == cases.Prefix+"none" {
+	if c.Word == cases.Prefix+cases.PlainContention {
 		return "plain contention"
 	}
 	return c.name
@@ -105,8 +109,7 @@ func (w terminal) writeEnd(t *table, folder string, replay func(dir string) stri
 	if c, saved := t.featuredCounterexample(); c != nil {
 		sentence := fmt.Sprintf("Replay a counterexample, such as that of %s under %s:", c.lock, c.fault)
 		if saved.pattern == mechanism.LoserEnters.Ref {
-			sentence = fmt.Sprintf("The GETSET race gave %s two holders under %s: %s. Replay it:", c.lock, c.fault,
-				mechanism.LoserEnters.About)
+			sentence = fmt.Sprintf("Replay the GETSET race, which gave %s two holders under %s:", c.lock, c.fault)
 		}
 		fmt.Fprintln(w.out)
 		w.paragraph(sentence, "")
@@ -124,7 +127,7 @@ func (t *table) featuredCounterexample() (featured *cell, saved counterexample) 
 			rank := 1
 			if c.saved[r].pattern == mechanism.LoserEnters.Ref && r == resultOverlap {
 				rank++
-				if c.fault == "expiry-race" {
+				if c.fault == cases.ExpiryRace {
 					rank++
 				}
 			}

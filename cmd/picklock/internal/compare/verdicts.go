@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"time"
+	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
@@ -17,76 +17,158 @@ import (
 	"github.com/picklock-dev/picklock/reports/story"
 )
 
-// verdicts are those of Porcupine on a history with an overlap, with nothing excused.
+// verdicts are those of Porcupine on a history, with nothing excused.
 type verdicts struct {
 	anomaly.Linearizability
 
 	report *anomaly.Report
-	lease  time.Duration
 }
 
-func verdictsOf(report *anomaly.Report, lease time.Duration) verdicts {
-	return verdicts{report.Linearizability(), report, lease}
+func verdictsOf(report *anomaly.Report) verdicts { return verdicts{report.Linearizability(), report} }
+
+// overlap prefers the one that is not linearizable to the first one. It is nil if there is none.
+func (v verdicts) overlap() *anomaly.Anomaly {
+	if v.Violation != nil {
+		return v.Violation
+	}
+	return v.report.Find(anomaly.Overlap)
 }
 
-// shown prefers the overlap that is not linearizable to the first one.
+// shown is the anomaly that a counterexample shows in place of the first of its kind.
 func (v verdicts) shown(a anomaly.Anomaly) anomaly.Anomaly {
-	if a.Kind == anomaly.Overlap && v.Violation != nil {
-		return *v.Violation
+	if a.Kind == anomaly.Overlap {
+		return *v.overlap()
 	}
 	return a
 }
 
-func (v verdicts) linearizability() (checker.Result, string) {
-	lease := quantity.Length(v.lease)
+// on is the second verdict on one overlap. Nothing is known of those after the first that is not linearizable.
+func (v verdicts) on(overlap anomaly.Anomaly) checker.Result {
 	switch {
-	case v.Violation != nil:
-		grant := v.Violation.Events[len(v.Violation.Events)-1]
-		return checker.Violated, fmt.Sprintf("Linearizability is violated: no lock with a lease of %s gives the grants "+
-			"up to %s's at %s.", lease, visible.Line(grant.Node), quantity.Seconds(grant.Time))
-	case v.Checked:
-		return checker.Holds, fmt.Sprintf("The grants are linearizable, since a lease of %s can have run out. This check "+
-			"ignores renewals.", lease)
+	case !v.Checked:
+		return checker.Unknown
+	case v.Violation == nil || lastGrant(overlap).Index < lastGrant(*v.Violation).Index:
+		return checker.Holds
+	case lastGrant(overlap).Index == lastGrant(*v.Violation).Index:
+		return checker.Violated
 	}
-	return checker.Unknown, "Linearizability was not checked: that needs one exclusive lock and few waiters."
+	return checker.Unknown
 }
 
-func (v verdicts) sentences() []string {
-	_, second := v.linearizability()
-	return []string{"Mutual exclusion is violated.", second}
+func lastGrant(overlap anomaly.Anomaly) history.Event { return overlap.Events[len(overlap.Events)-1] }
+
+// phrase is the name of one of the run's results, and for an overlap also the second verdict.
+func (v verdicts) phrase(r result) string {
+	if r != resultOverlap {
+		return r.name
+	}
+	return r.name + verdictPhrases[v.on(*v.overlap())]
 }
 
-// addToStory leaves the counterexample of anything but an overlap as it is.
+// both returns mutual exclusion and linearizability, or nil if the history has no overlap.
+func (v verdicts) both() []checker.Verdict {
+	a := v.overlap()
+	if a == nil {
+		return nil
+	}
+	var holders []string
+	for _, grant := range a.Events {
+		holders = append(holders, grant.Node)
+	}
+	exclusion := checker.Verdict{
+		Property: checker.MutualExclusion, Result: checker.Violated,
+		Why: fmt.Sprintf("%s held the lock %s", quantity.List(holders), quantity.Span(a.From, a.To)),
+	}
+	second := checker.Verdict{Property: checker.Linearizability, Result: v.on(*a)}
+	switch grant := lastGrant(*a); second.Result {
+	case checker.Violated:
+		second.Why = fmt.Sprintf("no expiry explains the grant to %s at %s", grant.Node, quantity.Seconds(grant.Time))
+	case checker.Holds:
+		second.Why = "one lock whose holds can expire can have given these grants"
+	default:
+		second.Why = "this check needs one exclusive lock and few waiters"
+	}
+	if expiry, found := v.report.ExpiryIn(*a); found {
+		second.Why += "; " + expiry.String()
+	}
+	return []checker.Verdict{exclusion, second}
+}
+
+func (v verdicts) sentences() (lines []string) {
+	words := map[checker.Result]string{
+		checker.Violated: "is violated", checker.Holds: "holds", checker.Unknown: "was not checked",
+	}
+	names := []string{"Mutual exclusion", "Linearizability"}
+	for i, verdict := range v.both() {
+		lines = append(lines, visible.Line(fmt.Sprintf("%s %s: %s.", names[i], words[verdict.Result], verdict.Why)))
+	}
+	if lines == nil {
+		return []string{"There was no overlap, so the grants violate neither mutual exclusion nor linearizability."}
+	}
+	return lines
+}
+
 func (v verdicts) addToStory(s story.Story) story.Story {
-	if s.Violation.Kind == checker.KindOverlap {
-		s.Sections = append(slices.Clip(s.Sections), story.Section{Title: "Porcupine's verdicts", Lines: v.sentences()})
-	}
+	s.Sections = append(slices.Clip(s.Sections), story.Section{Title: "Porcupine's verdicts", Lines: v.sentences()})
 	return s
 }
 
+// addToRun needs a run with a counterexample.
 func (v verdicts) addToRun(run *reports.Run) {
-	second, _ := v.linearizability()
-	run.UnexcusedVerdicts = map[checker.Property]checker.Result{
-		checker.MutualExclusion: checker.Violated, checker.Linearizability: second,
-	}
 	run.Story = new(v.addToStory(*run.Story))
-	run.Visualization = func(w io.Writer) error {
-		var page bytes.Buffer
-		if err := v.report.Visualize(&page); err != nil {
-			return err
-		}
-		return porcupinepage.Write(w, page.Bytes())
+	both := v.both()
+	if both == nil {
+		return
 	}
+	run.UnexcusedVerdicts = resultsByProperty(both)
+	run.Visualization = v.writePage
 }
 
-// WithVerdicts names both properties in the counterexample of an overlap. Outside the table, it does so only if both
-// are violated, since a CI check has its own verdicts.
+func (v verdicts) writePage(w io.Writer) error {
+	var page bytes.Buffer
+	if err := v.report.Visualize(&page); err != nil {
+		return err
+	}
+	return porcupinepage.WriteTitled(w, page.Bytes(), strings.Join(v.sentences(), " "))
+}
+
+func resultsByProperty(all []checker.Verdict) map[checker.Property]checker.Result {
+	results := map[checker.Property]checker.Result{}
+	for _, v := range all {
+		results[v.Property] = v.Result
+	}
+	return results
+}
+
+// Overlap is what the table says of a history in which two clients held the lock.
+type Overlap struct {
+	// Verdicts are mutual exclusion and linearizability, and Results the same in the form of verdict.json.
+	Verdicts []checker.Verdict
+	Results  map[checker.Property]checker.Result
+	// WritePage writes Porcupine's visualization.
+	WritePage func(io.Writer) error
+}
+
+// OverlapIn returns nil unless the history is that of a run of the table, and has an overlap.
+func OverlapIn(h *history.History) *Overlap {
+	if checks := h.Header.Checks; checks == nil || !checks.AsDeployed || h.Header.Function() != "" {
+		return nil
+	}
+	v := verdictsOf(new(anomaly.Check(h)))
+	both := v.both()
+	if both == nil {
+		return nil
+	}
+	return &Overlap{Verdicts: both, Results: resultsByProperty(both), WritePage: v.writePage}
+}
+
+// WithVerdicts names both properties in a counterexample. Outside the table, it does so only for an overlap that
+// violates both, since a CI check has its own verdicts.
 func WithVerdicts(s story.Story, h *history.History, ofTable bool) story.Story {
-	if s.Violation.Kind != checker.KindOverlap || h.Header.Job != nil || h.Header.Loop != nil {
+	if h.Header.Function() != "" || !ofTable && s.Violation.Kind != checker.KindOverlap {
 		return s
 	}
-	report := anomaly.Check(h)
-	v := verdictsOf(&report, h.Header.Lease)
+	v := verdictsOf(new(anomaly.Check(h)))
 	if v.Violation == nil && !ofTable {
 		return s
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/foreign"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/recorded"
 	"github.com/picklock-dev/picklock/internal/base/disk"
@@ -32,9 +33,12 @@ type checked struct {
 	Keys         int               `json:"keys"`
 	Assumed      []string          `json:"assumed"`
 	Verdicts     []checker.Verdict `json:"verdicts"`
+	// Unexcused has the verdicts of the table of compare, if the history is one of its runs and has an overlap.
+	Unexcused map[checker.Property]checker.Result `json:"unexcused,omitzero"`
 
 	history *history.History
 	with    recorded.Checker
+	overlap *compare.Overlap
 }
 
 // unreadable takes the place of checked for a file that cannot be read.
@@ -66,7 +70,34 @@ func newChecked(name string, r *foreign.Recording, with recorded.Checker) *check
 	case with.Guarantees.Reentrant:
 		c.Model = "reentrant"
 	}
+	if with.Object == foreign.Lock && with.Model.Name == "" && slices.ContainsFunc(c.Verdicts, isPrimary) {
+		c.overlap = compare.OverlapIn(&r.History)
+	}
+	if c.overlap != nil {
+		c.Unexcused = c.overlap.Results
+	}
 	return c
+}
+
+// shownVerdicts has those of the table in place of the checker's, so that one run has one answer. The checker's verdict
+// stays if it has found something else, such as a wrong reply to a query.
+func (c *checked) shownVerdicts() []checker.Verdict {
+	all := slices.Clone(c.Verdicts)
+	if c.overlap == nil {
+		return all
+	}
+	isOther := func(x checker.Violation) bool { return x.Kind != checker.KindIllegalAcquire }
+	for _, ofTable := range c.overlap.Verdicts {
+		i := slices.IndexFunc(all, func(v checker.Verdict) bool { return v.Property == ofTable.Property })
+		switch {
+		case i < 0:
+		case ofTable.Result == all[i].Result:
+			all[i].Why, all[i].ByExcuse, all[i].Exempted = ofTable.Why, false, 0
+		case !slices.ContainsFunc(all[i].Violations, isOther):
+			all[i] = ofTable
+		}
+	}
+	return all
 }
 
 // code is the file's exit code. Unknown is not a pass, except for a secondary property that nobody asked for.
@@ -98,11 +129,8 @@ func (c *checked) matters(v checker.Verdict) bool {
 func (c *checked) writeVerdicts(out io.Writer) {
 	var first, rest [][]string
 	var unshown []string
-	for _, v := range c.Verdicts {
-		row := []string{string(v.Result), string(v.Property), visible.Line(v.Why)}
-		if v.Skipped {
-			row[0] = "skipped"
-		}
+	for _, v := range c.shownVerdicts() {
+		row := []string{v.Label(), string(v.Property), visible.Line(v.Why)}
 		switch {
 		case v.Skipped && !slices.Contains(c.with.Properties, v.Property):
 		case isPrimary(v):
@@ -138,10 +166,13 @@ func (c *checked) write(out io.Writer) {
 	} else {
 		cli.WriteLine(out, "  model: ", model)
 	}
+	if c.overlap != nil && c.code() != cli.ExitViolation {
+		fmt.Fprintln(out, "  as in compare, the overlap is not excused; the exit code is that of a CI check, which excuses it")
+	}
 	for _, assumed := range c.Assumed {
 		cli.WriteLine(out, "  assumed: ", assumed)
 	}
-	for _, v := range c.Verdicts {
+	for _, v := range c.shownVerdicts() {
 		if v.Found > 0 {
 			fmt.Fprintf(out, "\n%s: %d found\n", v.Property, v.Found)
 		}
@@ -175,7 +206,21 @@ func (c *checked) references(x checker.Violation) string {
 // writeEvidence writes the trimmed history and the page of the first violation. Without a violation, the page shows
 // the first lock if that is linearizable.
 func (c *checked) writeEvidence(notes io.Writer, trim, page string) error {
+	if c.overlap != nil && page != "" {
+		if err := disk.ReplaceFile(page, c.overlap.WritePage); err != nil {
+			return fmt.Errorf("--page: %w", err)
+		}
+		cli.WriteLine(notes, "", fmt.Sprintf("wrote %s: the grants up to the overlap", page))
+		if trim == "" {
+			return nil
+		}
+		page = ""
+	}
 	i := slices.IndexFunc(c.Verdicts, func(v checker.Verdict) bool { return len(v.Violations) > 0 })
+	if i < 0 && c.overlap != nil {
+		fmt.Fprintln(notes, "--trim needs a violation that a CI check reports, and there is none")
+		return nil
+	}
 	if i < 0 {
 		fmt.Fprintln(notes, "there is no violation to show")
 		if page != "" && slices.ContainsFunc(c.Verdicts, func(v checker.Verdict) bool {

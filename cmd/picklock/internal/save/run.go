@@ -17,6 +17,12 @@ import (
 func KeepOutcome(
 	folder string, setup runner.Setup, outcome *runner.Outcome, property checker.Property,
 ) (*story.Story, error) {
+	run := RunOf(setup, outcome, property)
+	return run.Story, WriteRun(folder, run)
+}
+
+// RunOf is what KeepOutcome writes.
+func RunOf(setup runner.Setup, outcome *runner.Outcome, property checker.Property) reports.Run {
 	choice, violated := outcome.Find(runner.Wanted{Property: property})
 	if !violated {
 		held := slices.IndexFunc(outcome.Verdicts, func(v checker.Verdict) bool {
@@ -26,8 +32,7 @@ func KeepOutcome(
 			choice.Property = outcome.Verdicts[held].Property
 		}
 	}
-	run := artifact.Of(setup, outcome, choice)
-	return run.Story, WriteRun(folder, run)
+	return artifact.Of(setup, outcome, choice)
 }
 
 // WriteRun writes the folder of a run, with its plots.

@@ -180,7 +180,7 @@ func onEveryMember(faults []string) (lines []string) {
 }
 
 // Case fits a draw to the lock. The control is nil if the case has no fault.
-func (s *Search) Case(d *Draw) (c Case, control *scenarios.Scenario, err error) {
+func (s *Search) Case(d *Draw) (c Case, control *Control, err error) {
 	plain := *s.plain
 	plain.Heal = plain.Lease / time.Duration(oneLease) * time.Duration(d.heal)
 	plain.Until = max(plain.Until, plain.Heal)
@@ -191,5 +191,8 @@ func (s *Search) Case(d *Draw) (c Case, control *scenarios.Scenario, err error) 
 	}
 	c, err = g.caseAt(d.target())
 	c.Name = d.name()
+	if g.Control != nil {
+		g.Control.Name = path.Join(c.Name, controlSuffix)
+	}
 	return c, g.Control, err
 }

@@ -22,8 +22,12 @@ func IsCase(word string) bool {
 // File writes such a case as a scenario file, which fits any lock.
 func File(word string) ([]byte, error) {
 	column, name, _ := strings.Cut(word, "/")
+	name, isControl := strings.CutSuffix(name, "/"+controlSuffix)
 	text := embedded(column)
-	if name == mixed {
+	switch {
+	case name == mixed && isControl:
+		return []byte(without(text, "compare", "faults")), nil
+	case name == mixed:
 		return []byte(without(text, "compare")), nil
 	}
 	forms, err := readForms(text)
@@ -40,11 +44,11 @@ func File(word string) ([]byte, error) {
 			if n := d.past.idleConnections; n > 0 {
 				settings = fmt.Appendf(settings, "idle-connections: %d\n", n)
 			}
-			return d.concrete().file(word, d.concreteSituation(), d.target(), settings), nil
+			return d.concrete().forCase(isControl).file(word, d.concreteSituation(), d.target(), settings), nil
 		}
 		for _, s := range f.situations {
-			if m, has := f.find(&s, name); has {
-				return f.file(word, &s, m, text), nil
+			if m, has := f.forCase(isControl).find(&s, name); has {
+				return f.forCase(isControl).file(word, &s, m, text), nil
 			}
 		}
 	}
@@ -67,6 +71,16 @@ func retiredForms(column string) []form {
 		panic(err) // the tests read every one
 	}
 	return forms
+}
+
+// forCase leaves out the faults of the form if the case is a control.
+func (f *form) forCase(isControl bool) *form {
+	if !isControl {
+		return f
+	}
+	control := *f
+	control.stage, control.faults = nil, nil
+	return &control
 }
 
 func (f *form) find(s *situation, name string) (m moment.Moment, has bool) {

@@ -30,7 +30,7 @@ type Case struct {
 type Group struct {
 	Name string
 	// Control is their workload without the fault; nil if they have none.
-	Control *scenarios.Scenario
+	Control *Control
 	// Survey is the run that shows their moments; nil if the group has a single case.
 	Survey *scenarios.Scenario
 	// SeedsPerRun says that it takes one of so many seeds.
@@ -79,7 +79,7 @@ func (m *Maker) Groups(c *Column, fitted *scenarios.Scenario, lock string) (all 
 	}
 	own := &Group{Name: mixed, SeedsPerRun: 1, staged: fitted}
 	if !faultless {
-		own.Control = plain
+		own.Control = newControl(mixed, plain, nil)
 	}
 	if slices.ContainsFunc(all, func(g *Group) bool { return g.Survey != nil }) {
 		own.SeedsPerRun, own.SeveralFaults = seedsPerMixedCase, true
@@ -139,7 +139,7 @@ func (m *Maker) group(s scenarios.Scenario, f *form, in *situation) (*Group, err
 	g := &Group{Name: path.Join(f.name.Value, in.name), SeedsPerRun: 1, form: f, situation: in}
 	g.staged, err = withFaults(*control, f.stageFaults())
 	if f.faults != nil {
-		g.Control = control
+		g.Control = newControl(g.Name, control, in)
 	}
 	if f.hasMoments() {
 		g.Survey = g.staged
@@ -186,6 +186,14 @@ func validate(groups []*Group) error {
 		}
 	}
 	return nil
+}
+
+// ControlScenario is nil without a control.
+func (g *Group) ControlScenario() *scenarios.Scenario {
+	if g.Control == nil {
+		return nil
+	}
+	return g.Control.Scenario
 }
 
 func (g *Group) moments(requests []moment.Moment) []moment.Moment {

@@ -29,6 +29,8 @@ const ordinary, twoLeases = "0.6", "2"
 // A second turn shows whether c1 has recovered. It can also remove what the first has left, so only some have one.
 var again = ", " + turn("0.02", "0.02")
 
+const successor = "successor"
+
 // The first situation has all phases. A release sends the same requests however the hold began.
 var situations = []situation{
 	{
@@ -51,7 +53,7 @@ var situations = []situation{
 		workload: threeClients(turn("0.1", ordinary), turn("0.05", twoLeases), turn("0.15", ordinary)),
 	},
 	{
-		name: "successor", faults: []string{"crash c2 silent in its section"},
+		name: successor, faults: []string{"crash c2 silent in its section"},
 		only:     []moment.Phase{moment.Acquire, moment.Work},
 		workload: threeClients(turn("1.35", ordinary), turn("0.05", ordinary), turn("1.4", ordinary)),
 	},

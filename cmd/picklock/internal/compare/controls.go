@@ -1,0 +1,100 @@
+package compare
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
+	"github.com/picklock-dev/picklock/internal/anomaly"
+	"github.com/picklock-dev/picklock/internal/trial"
+)
+
+// A control is a case without its fault. If it is bad, the fault is not to blame, but the lock still is. So the control
+// counts for the column that is about its workload.
+
+// badControl is a run of a control that had an anomaly.
+type badControl struct {
+	*cases.Control
+
+	result *trial.Result
+	seed   uint64
+	// origin is the column whose case it is the control of.
+	origin string
+}
+
+// noteControl keeps a control if it is bad. It reports whether the cases with the fault can still say something. They
+// cannot if the workload itself breaks the lock, as long work does.
+func (c *cell) noteControl(control *cases.Control, seed uint64, r *trial.Result) (canCompare bool) {
+	if r.Anomalies == nil {
+		return true
+	}
+	c.badControls = append(c.badControls, badControl{control, r, seed, c.fault})
+	return control.Column == cases.PlainContention
+}
+
+// addBeyond counts what a run has beyond its control. If the control is bad and the fault has added nothing, the run is
+// left out. The fault of expiry-race only sets the stage for its workload, so a lock that also races for a free lock
+// keeps that result.
+func (c *cell) addBeyond(tried *triedCase, of cases.Case, seed uint64, r, control *trial.Result) {
+	r.Cost = r.Beyond(control.Cost)
+	if control.Anomalies == nil || c.fault == cases.ExpiryRace {
+		c.add(tried, of, seed, r)
+		return
+	}
+	overlapsAnyway := slices.Contains(control.Anomalies, anomaly.Overlap)
+	r.Anomalies = slices.DeleteFunc(r.Anomalies, func(kind anomaly.Kind) bool {
+		return slices.Contains(control.Anomalies, kind) || overlapsAnyway && kind == anomaly.StaleWrite
+	})
+	if overlapsAnyway {
+		r.NotLinearizable, r.LongestOverlap = false, 0
+	}
+	if badResultsOf(r) != nil {
+		c.add(tried, of, seed, r)
+		return
+	}
+	c.leaveOut(tried)
+	if r.Counts {
+		c.addedNothing++
+	}
+}
+
+// creditControls gives the bad controls of a row to their columns, once all its searches have ended. Until then they
+// would end a search at a point that depends on the order of the runs.
+func (s *schedule) creditControls(r row) {
+	var all []badControl
+	for _, c := range r.applicable() {
+		all = append(all, c.badControls...)
+		c.pending++ // a repeated run may have been made already, and end at once
+	}
+	slices.SortFunc(all, func(a, b badControl) int {
+		return cmp.Or(a.result.Events-b.result.Events, cmp.Compare(a.seed, b.seed), cmp.Compare(a.origin, b.origin),
+			cmp.Compare(a.Name, b.Name))
+	})
+	failsPlainly := slices.ContainsFunc(all, func(b badControl) bool { return b.Column == cases.PlainContention })
+	for i, c := range r.cells {
+		if c == nil || !s.table.columns[i].BuiltIn {
+			continue
+		}
+		if c.credit(all) {
+			s.repeatWitnesses(c)
+		}
+		failsPlainly = failsPlainly || c.fault == cases.PlainContention && c.broken()
+	}
+	for _, c := range r.applicable() {
+		c.failsPlainly = failsPlainly
+		c.pending--
+	}
+}
+
+// credit adds the controls that belong to the cell and have a result that it lacks. Most are its own cases anyway.
+func (c *cell) credit(all []badControl) (changed bool) {
+	for _, b := range all {
+		isNew := func(r result) bool { return c.bad[r] == 0 }
+		adds := slices.ContainsFunc(badResultsOf(b.result), isNew) || b.result.NotLinearizable && c.notLinearizable == 0
+		if b.Column == c.fault && adds {
+			c.add(c.recordControl(b), b.Case, b.seed, b.result)
+			changed = true
+		}
+	}
+	return changed
+}

@@ -1,0 +1,161 @@
+package compare
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/anomaly"
+	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/internal/trial"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// excludesNobody makes one attempt, and ignores a refusal.
+type excludesNobody struct{ wrappedLock }
+
+type wrappedLock = impl.Lock
+
+func (l excludesNobody) Lock(ctx context.Context) error {
+	_, err := l.TryLock(ctx)
+	return err
+}
+
+// grantsNothing waits for ever.
+type grantsNothing struct{ wrappedLock }
+
+func (grantsNothing) Lock(ctx context.Context) error {
+	<-ctx.Done()
+	return ctx.Err()
+}
+
+// testLocks has the built-in locks, and the two above.
+var testLocks = func() (locks *runner.Locks) {
+	for name, wrap := range map[string]func(impl.Lock) impl.Lock{
+		"redis/excludes-nobody": func(l impl.Lock) impl.Lock { return excludesNobody{l} },
+		"redis/grants-nothing":  func(l impl.Lock) impl.Lock { return grantsNothing{l} },
+	} {
+		entry, err := locks.Lookup("redis/getset-classic")
+		if err != nil {
+			panic(err)
+		}
+		correct := entry.New
+		entry.Name, entry.New = name, func(env impl.Environment, s impl.Settings) (impl.Lock, error) {
+			l, err := correct(env, s)
+			return wrap(l), err
+		}
+		locks = locks.With(entry)
+	}
+	return locks
+}()
+
+func TestBrokenLockHasNoGoodCell(t *testing.T) {
+	long.ForChange(t)
+	for lock, want := range map[string]result{"redis/excludes-nobody": resultOverlap, "redis/grants-nothing": resultStuck} {
+		columns := []string{"none", "long-work", "timeout", "crash", "client-skew", "expiry-race"}
+		if long.IsRelease() {
+			columns = columnsOfLock(lock)
+		}
+		// The controls show that the lock is broken, also if the table has no column for that.
+		for _, faults := range [][]string{columns, {"client-skew"}} {
+			for _, c := range filled(t, 1, []string{lock}, faults...).applicable() {
+				if c.survived() || !c.failsPlainly || c.fault == cases.PlainContention && c.results()[0] != want {
+					t.Errorf("%s under %s: %v", lock, c.fault, namesOf(c.results()))
+				}
+			}
+		}
+	}
+}
+
+// Long work breaks this lock, and that says nothing of its other cells.
+func TestLongWorkIsNoPlainContention(t *testing.T) {
+	long.ForChange(t)
+	c := cellOf(t, "redis/getset-classic", "crash")
+	if !c.survived() || !slices.ContainsFunc(c.badControls, func(b badControl) bool { return b.Column == cases.LongWork }) {
+		t.Errorf("%v with %d bad controls", namesOf(c.results()), len(c.badControls))
+	}
+}
+
+func TestBadControlCountsForItsColumn(t *testing.T) {
+	table := planned(t, 1, []string{"redis/setnx-px"}, "none", "long-work", "crash")
+	none, longWork, crash := table.rows[0].cells[0], table.rows[0].cells[1], table.rows[0].cells[2]
+	for _, c := range table.applicable() {
+		c.add(c.record(0, cases.Case{Name: "good"}), cases.Case{Name: "good"}, 1, &trial.Result{Counts: true})
+	}
+	control := crash.groups[0].Control
+	crash.noteControl(control, 3, &trial.Result{Counts: true, Anomalies: []anomaly.Kind{anomaly.Stuck}})
+	(&schedule{table: table}).creditControls(table.rows[0])
+	for c, want := range map[*cell]result{none: resultStuck, longWork: resultNoWorse, crash: resultNoWorse} {
+		if !slices.Equal(c.results(), []result{want}) {
+			t.Errorf("%s: %v, want %s", c.fault, namesOf(c.results()), want.name)
+		}
+	}
+	if w := none.witnesses[resultStuck][0]; w.fullName() != "crash/"+control.Name || w.seed != 3 {
+		t.Errorf("the counterexample is %s with the seed %d", w.fullName(), w.seed)
+	}
+}
+
+func TestFaultCountsForWhatItAddsToABadControl(t *testing.T) {
+	kinds := func(all ...anomaly.Kind) *trial.Result { return &trial.Result{Counts: true, Anomalies: all} }
+	for _, test := range []struct {
+		control, run *trial.Result
+		want         result
+	}{
+		{kinds(anomaly.Stuck), kinds(anomaly.Overlap, anomaly.Stuck), resultOverlap},
+		{kinds(anomaly.Overlap), kinds(anomaly.Overlap, anomaly.StaleWrite), resultNoWorse},
+		{kinds(anomaly.Overlap), kinds(), resultNoWorse},
+		{kinds(anomaly.Overlap), &trial.Result{}, resultNotTested},
+	} {
+		c := newCell(lock{}, "crash")
+		c.failsPlainly = true
+		c.addBeyond(c.record(0, cases.Case{}), cases.Case{}, 1, test.run, test.control)
+		if !slices.Equal(c.results(), []result{test.want}) {
+			t.Errorf("beyond %v: %v, want %s", test.control.Anomalies, namesOf(c.results()), test.want.name)
+		}
+	}
+}
+
+func TestPrintedControlIsTheSameRun(t *testing.T) {
+	long.ForChange(t)
+	c := planned(t, 1, []string{"redis/setnx-px"}, "pause").rows[0].cells[0]
+	columns := map[string]bool{}
+	for _, g := range c.groups {
+		if g.Name == "mixed" || strings.HasPrefix(g.Name, "after/") {
+			columns[g.Control.Column] = true
+			requireSameAsPrinted(t, c, g.Control.Case, 1)
+		}
+	}
+	for number := range uint64(4) {
+		_, control, err := c.search.Case(c.search.Draw(number, nil))
+		if err != nil {
+			t.Fatal(err)
+		}
+		requireSameAsPrinted(t, c, control.Case, 1)
+	}
+	if !columns[cases.PlainContention] || !columns[cases.LongWork] || !columns[cases.ExpiryRace] {
+		t.Errorf("the controls count for %v", columns)
+	}
+}
+
+// The mutant also races for a free lock, so its controls are bad.
+func TestExpiryRaceIsFoundWithEachSeed(t *testing.T) {
+	long.ForChange(t)
+	seeds := uint64(3)
+	if long.IsRelease() {
+		seeds = 50
+	}
+	for _, lock := range []string{"redis/getset", "redis/getset-repaired!loser-writes"} {
+		for seed := uint64(1); seed <= seeds; seed++ {
+			table := planned(t, 1, []string{lock}, cases.ExpiryRace)
+			table.seeds = scenarios.Seeds{{First: seed, Last: seed}}
+			fill(t, table)
+			if c := table.rows[0].cells[0]; c.notLinearizable == 0 {
+				t.Errorf("%s with the seed %d: %v", lock, seed, namesOf(c.results()))
+			}
+		}
+	}
+}

@@ -1,0 +1,98 @@
+package compare
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/reports"
+)
+
+// staging keeps the counterexamples of the rows that are complete in a hidden directory. Those of an earlier table are
+// replaced only once the new table is.
+type staging struct {
+	folder string // the output directory
+	dir    string // "" until the first counterexample
+	// madeFolder says that the output directory did not exist.
+	madeFolder bool
+	kept       int
+}
+
+// keep returns the directory that it has written.
+func (s *staging) keep(run reports.Run) (string, error) {
+	if err := s.open(); err != nil {
+		return "", fmt.Errorf("cannot write to %s: %w", s.folder, disk.Plain(err))
+	}
+	s.kept++
+	dir := filepath.Join(s.dir, fmt.Sprint(s.kept))
+	return dir, reports.WriteFolder(dir, run)
+}
+
+func (s *staging) open() error {
+	if s.dir != "" {
+		return nil
+	}
+	_, err := os.Stat(s.folder)
+	s.madeFolder = errors.Is(err, fs.ErrNotExist)
+	err = os.MkdirAll(s.folder, 0o777)
+	if err != nil {
+		return err
+	}
+	s.dir, err = os.MkdirTemp(s.folder, "."+runsFolder+".partial-")
+	return err
+}
+
+// publish moves the counterexamples of a table to their places.
+func (s *staging) publish(t *table) error {
+	taken := map[string]bool{}
+	for _, c := range t.applicable() {
+		for _, r := range anomalyResults {
+			saved, exists := c.saved[r]
+			if !exists {
+				continue
+			}
+			saved.place = freePlace(s.folder, saved.place, taken)
+			if err := move(saved.staged, filepath.Join(s.folder, saved.place)); err != nil {
+				return fmt.Errorf("cannot write the counterexample %s: %w", saved.place, disk.Plain(err))
+			}
+			c.saved[r] = saved
+		}
+	}
+	return nil
+}
+
+// move replaces a directory only if it is as a run has left it.
+func move(from, to string) error {
+	if err := reports.Replaceable(to); err != nil {
+		return err
+	}
+	if err := errors.Join(os.RemoveAll(to), os.MkdirAll(filepath.Dir(to), 0o777)); err != nil {
+		return err
+	}
+	return os.Rename(from, to)
+}
+
+// discard removes what was not published.
+func (s *staging) discard() {
+	if s.dir == "" {
+		return
+	}
+	_ = os.RemoveAll(s.dir) // at worst, a hidden directory stays
+	if s.madeFolder {
+		_ = os.Remove(s.folder) // fails unless it is empty
+	}
+}
+
+// freePlace numbers a directory if another lock's name gave the same one, or if somebody has edited its files.
+func freePlace(folder, base string, taken map[string]bool) string {
+	const most = 100
+	place := base
+	for n := 2; n <= most && (taken[place] || !untouched(filepath.Join(folder, place))); n++ {
+		place = fmt.Sprintf("%s-%d", base, n)
+	}
+	taken[place] = true
+	return place
+}

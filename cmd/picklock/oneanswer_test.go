@@ -1,0 +1,98 @@
+package main
+
+import (
+	"compress/gzip"
+	"encoding/base64"
+	"encoding/json"
+	"io"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/dev/long"
+)
+
+// TestEveryCommandAgreesWithTheTable compares check and replay with each counterexample of the published locks.
+func TestEveryCommandAgreesWithTheTable(t *testing.T) {
+	long.ForChange(t)
+	// A CI check excuses the overlaps of these columns, or calls them not linearizable although a hold has expired.
+	arguments := []string{"compare", "--impl", "published", "--plots=false", "--seeds", "1", "long-work", "session-expiry"}
+	if long.IsRelease() {
+		arguments = arguments[:4]
+	}
+	folder := t.TempDir()
+	run(t, folder, arguments...)
+	runs, err := filepath.Glob(filepath.Join(folder, "picklock-out", "compare", "runs", "*", "*", "*"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	seen := map[checker.Result]int{}
+	for _, dir := range runs {
+		table := unexcusedIn(t, read(t, filepath.Join(dir, "verdict.json")))
+		if table == nil && filepath.Base(dir) == "overlap" {
+			t.Errorf("%s has no verdicts of the table", dir)
+		}
+		seen[table[checker.Linearizability]]++
+		document, _ := run(t, folder, "check", dir, "--result-format", "json")
+		if got := unexcusedIn(t, document); !maps.Equal(got, table) {
+			t.Errorf("%s: check gives %v, and the table %v", dir, got, table)
+		}
+		text, _ := run(t, folder, "check", dir)
+		for _, property := range []checker.Property{checker.MutualExclusion, checker.Linearizability} {
+			row := regexp.MustCompile(`(?m)^(\w+) +` + string(property) + ` `).FindStringSubmatch(text)
+			if row == nil || table != nil && row[1] != string(table[property]) || table == nil && row[1] == "violated" {
+				t.Errorf("%s: the table has %v, and check prints\n%s", dir, table, text)
+			}
+		}
+		if table != nil {
+			expectSameSentences(t, folder, dir)
+		}
+	}
+	if seen[checker.Violated] == 0 || seen[checker.Holds] == 0 {
+		t.Errorf("the second verdicts were %v", seen)
+	}
+}
+
+func unexcusedIn(t *testing.T, document string) map[checker.Property]checker.Result {
+	t.Helper()
+	var parsed struct {
+		Unexcused map[checker.Property]checker.Result
+	}
+	if err := json.Unmarshal([]byte(document), &parsed); err != nil {
+		t.Fatal(err)
+	}
+	return parsed.Unexcused
+}
+
+// expectSameSentences looks for the verdicts of a saved counterexample in its replay and on its pages.
+func expectSameSentences(t *testing.T, folder, dir string) {
+	t.Helper()
+	verdicts := regexp.MustCompile(`(Mutual exclusion|Linearizability) (is violated|holds):`)
+	want := verdicts.FindAllString(read(t, filepath.Join(dir, "story.txt")), -1)
+	replayed, _ := run(t, folder, "replay", dir)
+	for name, text := range map[string]string{
+		"the replay": replayed, "the report": dataOfReport(t, filepath.Join(dir, "report.html")),
+		"Porcupine's page": read(t, filepath.Join(dir, "linearizability.html")),
+	} {
+		if len(want) != 2 || !strings.Contains(text, want[0]) || !strings.Contains(text, want[1]) {
+			t.Errorf("%s: %s lacks %q", dir, name, want)
+		}
+	}
+}
+
+func dataOfReport(t *testing.T, file string) string {
+	t.Helper()
+	packed := regexp.MustCompile(`H4sI[\w+/=]+`).FindString(read(t, file)) // gzip in base64
+	r, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(packed)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	data, err := io.ReadAll(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(data)
+}
