@@ -18,8 +18,7 @@ import (
 
 // The errors of a Locker, for errors.Is. Package zklock has the same values.
 var (
-	// ErrTaken means that the lock has another holder, or that a waiter is about to get it. With WithGrace it also
-	// means that a former holder may still be at work.
+	// ErrTaken means that the lock has another holder, or that a waiter is about to get it. See also ErrGracePeriod.
 	ErrTaken = locker.ErrTaken
 	// ErrLost means that a hold ended before its release, so a rival may have entered.
 	ErrLost = impl.ErrLost
@@ -28,6 +27,10 @@ var (
 	// ErrClosed is the error of calls, and the cause of contexts, that Close has ended.
 	ErrClosed = locker.ErrClosed
 )
+
+// ErrGracePeriod means that a call has found the lock free, but that the period of [WithGrace] has not ended. Nobody
+// else need be doing the work, so a periodic job should try again. It also matches [ErrTaken].
+var ErrGracePeriod = backend.ErrGracePeriod
 
 // Locker provides named locks on one Redis server, behind Sentinel, or on a Redis Cluster. The locks are fair, renewed,
 // fenced, and reentrant through the context. A Locker is safe for concurrent use; a program needs only one.
@@ -66,11 +69,13 @@ func WithReplicas(n int) Option { return func(c *config) { c.Replicas = n } }
 
 // WithGrace makes the next holder wait for grace, on its own clock, whenever Redis cannot prove that the last one has
 // released the lock: after a crash of that holder, an eviction, a step of the server's clock, a restart or a failover,
-// and at the first use of a server. TryAcquire returns ErrTaken meanwhile. The default is 0, which turns this off.
+// and at the first use of a server. TryAcquire returns ErrGracePeriod meanwhile. The default of 0 turns this off.
 //
 // All Lockers with the same prefix need the option, and grace must be at least the longest of their leases. With
 // automatic failover they also need WithReplicas, such that the primary and those replicas are a majority. The server
 // must allow INFO in scripts, and must not be part of a Cluster.
+//
+// It does not cover a failback to a former primary that has not been a replica in between, which Sentinel can cause.
 func WithGrace(grace time.Duration) Option { return func(c *config) { c.Grace = grace } }
 
 // WithPrefix sets the prefix of all keys and channels, by default "picklock:". Only Lockers with the same prefix

@@ -68,30 +68,55 @@ func (o *takeover) onOneServer(server *realserver.Redis, fault func(*realserver.
 	return o.overlaps(hold, server)
 }
 
+func (o *takeover) follow(replica, primary *realserver.Redis) {
+	host, port, _ := net.SplitHostPort(primary.Addr)
+	if err := replica.Admin.Do(o.t.Context(), "REPLICAOF", host, port).Err(); err != nil {
+		o.t.Error(err)
+	}
+}
+
+func (o *takeover) awaitReplicas(primary *realserver.Redis, replicas int64) {
+	realserver.Await(o.t, "the replicas", func() bool {
+		pipeline := primary.Admin.Pipeline()
+		pipeline.Incr(o.t.Context(), "writes")
+		wait := pipeline.Do(o.t.Context(), "WAIT", replicas, 100)
+		_, _ = pipeline.Exec(o.t.Context())
+		return wait.Val() == replicas
+	})
+}
+
+// afterFailback takes the lock on a promoted replica, and then makes the first server the primary again.
+func (o *takeover) afterFailback(wasDemoted bool) bool {
+	first, second, third := o.network.Redis(), o.network.Redis(), o.network.Redis()
+	o.follow(second, first)
+	o.follow(third, first)
+	o.awaitReplicas(first, 2)
+	succeed(o.t, o.locker(first, o.network.Node()).Do(o.t.Context(), "job", noWork))
+	second.Do("REPLICAOF", "NO", "ONE")
+	o.follow(third, second)
+	o.awaitReplicas(second, 1)
+	hold, machine := o.hold(second, func() {
+		if wasDemoted {
+			o.follow(first, second)
+			o.awaitReplicas(second, 2)
+			o.network.Cut(first.Node, second.Node) // it must not get the lock key
+		}
+	})
+	o.network.Partition(machine)
+	first.Do("REPLICAOF", "NO", "ONE")
+	o.follow(third, first)
+	return o.overlaps(hold, first)
+}
+
 // afterFailover promotes a replica that has the ledger but not the hold. The other replica follows it after a delay.
 func (o *takeover) afterFailover(primaryGoesOn bool, delay time.Duration) bool {
 	o.options = append(o.options, WithReplicas(1))
 	primary, promoted, other := o.network.Redis(), o.network.Redis(), o.network.Redis()
-	follow := func(replica, primary *realserver.Redis) {
-		host, port, _ := net.SplitHostPort(primary.Addr)
-		if err := replica.Admin.Do(o.t.Context(), "REPLICAOF", host, port).Err(); err != nil {
-			o.t.Error(err)
-		}
-	}
-	awaitReplicas := func() {
-		realserver.Await(o.t, "both replicas", func() bool {
-			pipeline := primary.Admin.Pipeline()
-			pipeline.Incr(o.t.Context(), "writes")
-			wait := pipeline.Do(o.t.Context(), "WAIT", 2, 100)
-			_, _ = pipeline.Exec(o.t.Context())
-			return wait.Val() == int64(2)
-		})
-	}
-	follow(promoted, primary)
-	follow(other, primary)
-	awaitReplicas()
+	o.follow(promoted, primary)
+	o.follow(other, primary)
+	o.awaitReplicas(primary, 2)
 	hold, machine := o.hold(primary, func() {
-		awaitReplicas()
+		o.awaitReplicas(primary, 2)
 		o.network.Cut(promoted.Node, primary.Node)
 	})
 	if !primaryGoesOn {
@@ -99,7 +124,7 @@ func (o *takeover) afterFailover(primaryGoesOn bool, delay time.Duration) bool {
 		primary.Kill()
 	}
 	promoted.Do("REPLICAOF", "NO", "ONE")
-	defer time.AfterFunc(delay, func() { follow(other, promoted) }).Stop()
+	defer time.AfterFunc(delay, func() { o.follow(other, promoted) }).Stop()
 	return o.overlaps(hold, promoted)
 }
 
@@ -167,6 +192,22 @@ func TestGraceKeepsOneHolderOnRealServers(t *testing.T) {
 	}
 }
 
+// The guide states this limit and its remedy. A server that was never demoted keeps both of its IDs, and so its ledger.
+func TestGraceCoversAFailbackOnlyAfterADemotion(t *testing.T) {
+	long.ForRelease(t)
+	t.Parallel()
+	for _, wasDemoted := range []bool{true, false} {
+		t.Run(fmt.Sprint("demoted=", wasDemoted), func(t *testing.T) {
+			t.Parallel()
+			options := []Option{WithLease(takeoverLease), WithGrace(takeoverLease), WithReplicas(1)}
+			o := &takeover{t, realserver.NewNetwork(t), options}
+			if got, want := o.afterFailback(wasDemoted), !wasDemoted; got != want {
+				t.Errorf("two holders: %v, want %v", got, want)
+			}
+		})
+	}
+}
+
 // graceCommands are those that docs/guides/production.md adds to the ACL for WithGrace.
 const graceCommands = "+info +hmget +hlen +hscan"
 
@@ -192,7 +233,7 @@ func TestGraceOnARestrictedServer(t *testing.T) {
 	}
 	server.Do(append([]any{"HSET", ledgerKey}, fields...)...)
 	_, err := as("listed").TryAcquire(t.Context(), "b")
-	if !errors.Is(err, ErrTaken) {
+	if !errors.Is(err, ErrGracePeriod) {
 		t.Errorf("at the first use: %v", err)
 	}
 	realserver.Await(t, "the entries to go", func() bool { return server.Do("HLEN", ledgerKey) == int64(ledgerFields) })

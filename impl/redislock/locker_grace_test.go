@@ -192,7 +192,7 @@ func TestImpatientCallsGetThroughTheGracePeriod(t *testing.T) {
 				for began := time.Now(); time.Since(began) < testGrace; time.Sleep(700 * time.Millisecond) {
 					asked := time.Now()
 					_, err := try(t, locks)
-					if !errors.Is(err, ErrTaken) || time.Since(asked) > time.Millisecond {
+					if !errors.Is(err, ErrGracePeriod) || !errors.Is(err, ErrTaken) || time.Since(asked) > time.Millisecond {
 						t.Fatalf("got %v after %v", err, time.Since(asked))
 					}
 				}
@@ -205,6 +205,16 @@ func TestImpatientCallsGetThroughTheGracePeriod(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestRefusalByAHolderIsNoGracePeriod(t *testing.T) {
+	withGraceLink(t, func(t *testing.T, g *graceLink) {
+		locks, _ := g.warmProcess()
+		defer mustAcquire(t, locks, "job").Release(t.Context())
+		if _, err := locks.TryAcquire(t.Context(), "job"); !errors.Is(err, ErrTaken) || errors.Is(err, ErrGracePeriod) {
+			t.Errorf("got %v", err)
+		}
+	})
 }
 
 func TestCloseEndsTheGracePeriod(t *testing.T) {

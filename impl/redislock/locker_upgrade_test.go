@@ -74,7 +74,11 @@ func TestLockerRollingUpgrade(t *testing.T) {
 	long.ForChange(t)
 	servers := realserver.NewNetwork(t).Sentinel(time.Minute)
 	// In 09924f68 a release only wakes the next waiter.
-	for _, commit := range []string{"09924f68", "821d2c2b", "ca5355ba", "51a622b8"} {
+	commits := []string{"09924f68", "821d2c2b", "ca5355ba", "7f16eeb2"}
+	if long.IsRelease() {
+		commits = append(commits, "51a622b8")
+	}
+	for _, commit := range commits {
 		t.Run(commit, func(t *testing.T) { shareAName(t, servers, released.Build(t, commit, "testdata/previous/main.go")) })
 	}
 }

@@ -3,12 +3,16 @@ package redislock_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/alicebob/miniredis/v2"
+	miniserver "github.com/alicebob/miniredis/v2/server"
 	"github.com/redis/go-redis/v9"
 
 	"github.com/picklock-dev/picklock/impl/redislock"
@@ -82,6 +86,53 @@ func TestLeaderLoopEndsOnClose(t *testing.T) {
 		time.Sleep(time.Minute)
 		if err := errors.Join(locks.Close(), <-results, <-results); err != nil {
 			t.Error(err)
+		}
+	})
+}
+
+// Before each period the replication ID changes, as it does after a backup, so each run meets a grace period.
+func TestPeriodicJobRunsOnceInEachPeriod(t *testing.T) {
+	withMiniredis(t, func(t *testing.T, server *miniredis.Miniredis, options *redis.Options) {
+		client := redis.NewClient(options)
+		defer func() { _ = client.Close() }()
+		_ = client.Ping(t.Context()) // starts the server
+		var period, runs atomic.Int64
+		server.Server().SetPreHook(func(peer *miniserver.Peer, command string, _ ...string) bool {
+			if command == "INFO" {
+				peer.WriteBulk(fmt.Sprintf("#\r\nrun_id:%040d\r\nmaster_replid:%040d\r\n", 0, period.Load()))
+			}
+			return command == "INFO"
+		})
+		report := func(context.Context, int64) error {
+			runs.Add(1)
+			time.Sleep(3 * time.Second)
+			return nil
+		}
+		var fleet []*redislock.Locker
+		for range 3 {
+			locks, err := redislock.New(client, redislock.WithGrace(10*time.Second))
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer locks.Close()
+			fleet = append(fleet, locks)
+		}
+		for _, stagger := range []time.Duration{0, time.Millisecond, 700 * time.Millisecond} {
+			period.Add(1)
+			var instances sync.WaitGroup
+			for _, locks := range fleet {
+				instances.Go(func() {
+					if err := runUnlessTaken(t.Context(), locks, report); err != nil {
+						t.Error(err)
+					}
+				})
+				time.Sleep(stagger)
+			}
+			instances.Wait()
+			if runs.Load() != period.Load() {
+				t.Fatalf("%d runs in %d periods", runs.Load(), period.Load())
+			}
+			time.Sleep(time.Hour)
 		}
 	})
 }

@@ -66,6 +66,25 @@ func serve(ctx context.Context, options *redis.Options, work func(context.Contex
 	return lead(ctx, locks, work) // 1. ctx ends, the work returns, and Do releases the lock.
 }
 
+func runUnlessTaken(ctx context.Context, locks *redislock.Locker, work func(context.Context, int64) error) (err error) {
+	hold, err := locks.TryAcquire(ctx, "report")
+	for errors.Is(err, redislock.ErrGracePeriod) { // it also matches ErrTaken, so test it first
+		select {
+		case <-time.After(time.Second):
+		case <-ctx.Done():
+		}
+		hold, err = locks.TryAcquire(ctx, "report")
+	}
+	if errors.Is(err, redislock.ErrTaken) {
+		return nil // another instance runs the job, or is about to
+	}
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, hold.Release(ctx)) }()
+	return work(hold.Context(), hold.Token())
+}
+
 func TestProductionExample(t *testing.T) {
 	redislock.OnEachServer(t, func(t *testing.T, client *redis.Client) {
 		locks, err := redislock.New(client)

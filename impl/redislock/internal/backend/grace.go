@@ -11,8 +11,8 @@ import (
 	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
-// errGrace is the refusal of a claim that has the lock key, but may not enter yet.
-var errGrace = fmt.Errorf("%w: a former holder may be at work until the grace period ends", locker.ErrTaken)
+// ErrGracePeriod is the refusal of a claim that has the lock key, but may not enter yet.
+var ErrGracePeriod = fmt.Errorf("%w: a former holder may be at work until the grace period ends", locker.ErrTaken)
 
 // endedTick is a tick of the ledger in which no further renewal can happen; see ledger.go.
 type endedTick struct {
@@ -37,7 +37,7 @@ func (b *Backend) useLedger() {
 	b.scripts.renew = goredis.NewScript(b.scripts.renew.Name, ledgerRenewScript)
 }
 
-// enterLedger renews a new key and records the hold, or returns errGrace.
+// enterLedger renews a new key and records the hold, or returns ErrGracePeriod.
 //
 // A grace period begins only after the replicas have acknowledged the reply that asks for it. If they and this server
 // are a majority, no former primary can have a renewal acknowledged from then on.
@@ -72,7 +72,7 @@ func (c *claim) readEntry(reply any) error {
 		if begun {
 			c.runtime.Warn("lock waits for a former holder to stop", "lock", c.name, "grace", c.Grace)
 		}
-		return errGrace
+		return ErrGracePeriod
 	case status == infoForbidden:
 		return goredis.ErrNoInfo
 	case renewalError(reply, nil) == errKeyGone:

@@ -43,7 +43,7 @@ func (b *Backend) await(ctx context.Context, name string) (_ *locker.Grant, resu
 			}
 			failure, failures, previous, subscribed = nil, 0, at, c.wakeups.connect() && !at.poll
 			pause, c.failingSince = c.pause(at, stalls, subscribed), time.Time{}
-		case err == errGrace: // the claim has the key, and each attempt prolongs it
+		case err == ErrGracePeriod: // the claim has the key, and each attempt prolongs it
 			failure, failures, c.failingSince = nil, 0, time.Time{}
 		case goredis.Permanent(err):
 			return nil, err

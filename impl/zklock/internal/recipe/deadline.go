@@ -23,6 +23,9 @@ import (
 //     the session lasts until s + 5T/12. The lock relies on s + T/3, which leaves T/12 for late pings.
 //     A stall of the network or the process delays pings by more. For a write that was sent less than T/4 after a
 //     stall, only the last ping or write before that stall counts.
+//     This bound fails behind a follower that has just been cut off from the leader for less than syncLimit. That
+//     follower has answered the client's pings without reporting them, so the write can commit just before the session
+//     expires. Only the second bound is safe there, and waiting for it would add T/4 to an acquire.
 //   - Three writes a, b and c, where b was sent at least T/4 after the reply to a, and c after the reply to b. The
 //     leader pinged between a and b. The follower replied to that ping before it committed b, and that reply reached
 //     the leader before c. So the session lasts until T after a was sent, however long the client was stalled.
