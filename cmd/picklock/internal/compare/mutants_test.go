@@ -43,7 +43,7 @@ func TestMutantsGetWorseRows(t *testing.T) {
 	long.ForRelease(t)
 	for _, entry := range runner.Catalogue().List() {
 		for _, a := range entry.Ablations {
-			if isBeyondTheTable(entry.Name, a.Name) {
+			if isBeyondTheTable(entry.Name, a.Name) || slices.Contains(isolatedMutants, entry.Name+"!"+a.Name) {
 				continue
 			}
 			mutant, lock := entry.Name+"!"+a.Name+optionFor(a), entry.Name+optionFor(a)
@@ -54,6 +54,27 @@ func TestMutantsGetWorseRows(t *testing.T) {
 					t.Errorf("a worse row: %v, want %v", found, want)
 				}
 			})
+		}
+	}
+}
+
+// isolatedMutants overlap under isolated-server. So do their locks, but only in the form catching-up.
+var isolatedMutants = []string{
+	"zk/fair-repaired!sync-proof", "zk/fair-repaired!whole-timeout",
+	"zk/locker!deadline-from-answer", "zk/locker!read-proof", "zk/locker!sync-proof", "zk/locker!whole-timeout",
+}
+
+func TestMutantsOverlapInFurtherForms(t *testing.T) {
+	long.ForRelease(t)
+	overlaps := func(lock string) bool {
+		c := searched(t, defaultSeeds, drawsPerSeed, []string{lock}, "isolated-server").rows[0].cells[0]
+		return slices.ContainsFunc(c.cases(), func(tried *triedCase) bool {
+			return tried.name != "catching-up" && tried.bad[resultOverlap] > 0
+		})
+	}
+	for _, lock := range append([]string{"zk/fair-repaired", "zk/locker"}, isolatedMutants...) {
+		if got, want := overlaps(lock), slices.Contains(isolatedMutants, lock); got != want {
+			t.Errorf("%s overlaps in a further form: %v, want %v", lock, got, want)
 		}
 	}
 }
