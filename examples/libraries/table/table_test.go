@@ -89,10 +89,10 @@ func TestMarks(t *testing.T) {
 	}{
 		{"[]", nil, nil, "ok"},
 		{"[]", &cells.Trial{}, nil, "ok"},
-		{"[]", &cells.Trial{}, long, "overlap†"},
-		{overlap, &cells.Trial{}, nil, "brief overlap"},
-		{overlap, nil, &cells.Trial{Results: long.Results}, "overlap"},
-		{overlap, long, &cells.Trial{Results: []cells.Result{cells.Stale}}, "**overlap**, stale†"},
+		{"[]", &cells.Trial{}, long, "two holders†"},
+		{overlap, &cells.Trial{}, nil, "two holders briefly"},
+		{overlap, nil, &cells.Trial{Results: long.Results}, "two holders"},
+		{overlap, long, &cells.Trial{Results: []cells.Result{cells.Stale}}, "**two holders**, stale write†"},
 	} {
 		c := cellOf(t, "9,0,0", test.cases)
 		c.Real, c.Missed = test.tested, test.missed
@@ -162,7 +162,7 @@ func TestPublishAndCheck(t *testing.T) {
 	must(t, err)
 	page, err := os.ReadFile(checkout.Path("README.md"))
 	must(t, err)
-	plain := strings.Replace(manual.Markdown(table), "brief overlap", "two holders", 1)
+	plain := strings.Replace(manual.Markdown(table), "two holders briefly", "two holders", 1)
 	if !reflect.DeepEqual(stored, table) || string(page) != before+plain+after {
 		t.Errorf("stored %+v, with the page\n%s", stored, page)
 	}

@@ -15,11 +15,11 @@ func Markdown(table cells.Table) string { return markdown(table, markedWords) }
 
 func markdown(table cells.Table, words func(*cells.Cell) string) string {
 	columns := columnsOf(table)
-	names, includes := []string{"Library", "Lease"}, []string{"", ""}
+	headers, includes := []string{"Library", "Lease"}, []string{"", ""}
 	for _, c := range columns {
-		names, includes = append(names, c.Name), append(includes, "*"+c.Includes+"*")
+		headers, includes = append(headers, c.Name), append(includes, "*"+c.Includes+"*")
 	}
-	lines := [][]string{names, slices.Repeat([]string{"---"}, len(names)), includes}
+	lines := [][]string{headers, slices.Repeat([]string{"---"}, len(headers)), includes}
 	for _, row := range catalog.Rows {
 		own := table.Row(row.Name())
 		if len(own) == 0 {
@@ -53,10 +53,12 @@ func columnsOf(table cells.Table) []catalog.Column {
 	return columns
 }
 
-var phrases = map[cells.Result]string{
-	cells.Overlap: "two holders", cells.Stale: "stale write", cells.Refused: "holder's token refused",
-	cells.Failed: "process exits", cells.Fenced: "ok with tokens",
+// names are those of "picklock compare", where they differ from the keys in its files.
+var names = map[cells.Result]string{
+	cells.Overlap: "two holders", cells.Stale: "stale write", cells.Refused: "token refused", cells.Fenced: "needs tokens",
 }
+
+func nameOf(r cells.Result) string { return cmp.Or(names[r], string(r)) }
 
 // plainWords needs no legend. It has the worst result of a cell, and says if the lock can also be stuck.
 func plainWords(c *cells.Cell) string {
@@ -64,7 +66,7 @@ func plainWords(c *cells.Cell) string {
 		return "-"
 	}
 	results := c.Results()
-	worst := cmp.Or(phrases[results[0]], string(results[0]))
+	worst := nameOf(results[0])
 	if slices.Contains(results[1:], cells.Stuck) {
 		return worst + ", " + string(cells.Stuck)
 	}
@@ -77,9 +79,9 @@ func markedWords(c *cells.Cell) string {
 	}
 	var all []string
 	for _, result := range c.Results() {
-		word := string(result)
+		word := nameOf(result)
 		if result == cells.Overlap && c.Brief() {
-			word = "brief " + word
+			word += " briefly"
 		}
 		if c.Confirmed(result) {
 			word = "**" + word + "**"
