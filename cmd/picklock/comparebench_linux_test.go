@@ -11,13 +11,14 @@ func BenchmarkCompare(b *testing.B) {
 	if testing.Short() {
 		b.Skip("it takes minutes")
 	}
+	b.Run("published", func(b *testing.B) {
+		for b.Loop() {
+			measureCompare(b, "--impl", "published")
+		}
+	})
 	b.Run("built-in", func(b *testing.B) {
 		for b.Loop() {
-			published, _ := costOfCompare(b, "../..", "--impl", "published")
-			b.ReportMetric(published, "published-CPU-s")
-			if other := measureCompare(b); other > 0 { // an earlier release has only the whole table
-				b.ReportMetric(published/other, "published-ratio")
-			}
+			measureCompare(b)
 		}
 	})
 	b.Run("redis-py", func(b *testing.B) {
@@ -28,19 +29,18 @@ func BenchmarkCompare(b *testing.B) {
 	})
 }
 
-// measureCompare reports the cost of a table. It returns the CPU seconds of the checkout beside this one, or 0.
-func measureCompare(b *testing.B, args ...string) float64 {
+// measureCompare reports the cost of a table, and its ratio to that of the checkout beside this one.
+func measureCompare(b *testing.B, args ...string) {
 	b.Helper()
 	seconds, megabytes := costOfCompare(b, "../..", args...)
 	b.ReportMetric(seconds, "CPU-s")
 	b.ReportMetric(megabytes, "MB")
 	if *beside == "" {
-		return 0
+		return
 	}
 	otherSeconds, otherMegabytes := costOfCompare(b, *beside, args...)
 	b.ReportMetric(seconds/otherSeconds, "ratio")
 	b.ReportMetric(otherMegabytes, "MB-beside")
-	return otherSeconds
 }
 
 func costOfCompare(b *testing.B, checkout string, args ...string) (seconds, megabytes float64) {

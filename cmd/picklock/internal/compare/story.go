@@ -132,17 +132,19 @@ func (v verdicts) concludeStaleWrite(x *explanation, outcome *runner.Outcome, a 
 func (x *explanation) concludeExcused(
 	outcome *runner.Outcome, a anomaly.Anomaly, limitation checker.Limitation, linearizable checker.Result,
 ) {
-	adopted := earlierSession(outcome.Evidence, a)
+	adopted, grant := earlierSession(outcome.Evidence, a), a.Events[0]
+	// A pause keeps a lock from signalling only if it has a signal.
+	isUninformed := limitation.Name == "no-loss-signal" || limitation.Name == "pause" && !grant.Notifies
 	switch {
 	case limitation.Name == "stale-session" && adopted != "":
 		x.conclude(adoptsOldNode, adopted)
 	case linearizable == checker.Violated:
-	case limitation.Name != "no-loss-signal":
-		x.conclude(limitation.Text, "")
-	default:
+	case isUninformed:
 		if facts := uninformedHolder(outcome.Timeline.History, a); facts != "" {
 			x.conclude(outlivesLease, facts)
 		}
+	default:
+		x.conclude(limitation.Text, "")
 	}
 }
 
