@@ -128,8 +128,8 @@ func (s *serverEvents) leaseExpiry(h *hold, granted, lease time.Duration) Expiry
 }
 
 // leaseExpiryOn follows a lease on one server. Say c1 is granted 10 s at 1 s, and renews them at 4 s. Its lease then
-// ends at 14 s, or at 11 s if the server's clock is stepped forward by 3 s after the renewal. A renewal that comes after
-// the end has no effect.
+// ends at 14 s, or at 11 s if the server's clock is stepped forward by 3 s after the renewal. A renewal that comes
+// after the end has no effect.
 func (s *serverEvents) leaseExpiryOn(server string, h *hold, granted, lease time.Duration) Expiry {
 	guaranteed := lease - lease/leaseMargin
 	x := Expiry{Node: h.grant.Node, Time: granted + guaranteed}

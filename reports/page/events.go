@@ -195,8 +195,8 @@ func (w *weaver) addEntry(x *spacetime.Entry) {
 	w.rowOf[x.Index] = w.add(e)
 }
 
-const oversleepDetail = "To shorten the run, this waiter skips attempts that can only fail. Its next one is late, as on " +
-	"a busy machine."
+const oversleepDetail = "To shorten the run, this waiter skips attempts that can only fail. " +
+	"Its next one is late, as on a busy machine."
 
 // connection is what messages say that only open or end a connection.
 var connection = map[string]bool{"open": true, "opened": true, "end": true, "reset": true}

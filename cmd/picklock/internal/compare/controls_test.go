@@ -55,7 +55,8 @@ var testLocks = func() (locks *runner.Locks) {
 
 func TestBrokenLockHasNoGoodCell(t *testing.T) {
 	long.ForChange(t)
-	for lock, want := range map[string]result{"redis/excludes-nobody": resultOverlap, "redis/grants-nothing": resultStuck} {
+	plainly := map[string]result{"redis/excludes-nobody": resultOverlap, "redis/grants-nothing": resultStuck}
+	for lock, want := range plainly {
 		columns := []string{"none", "long-work", "timeout", "crash", "client-skew", "expiry-race"}
 		if long.IsRelease() {
 			columns = columnsOfLock(lock)
@@ -75,7 +76,8 @@ func TestBrokenLockHasNoGoodCell(t *testing.T) {
 func TestLongWorkIsNoPlainContention(t *testing.T) {
 	long.ForChange(t)
 	c := cellOf(t, "redis/getset-classic", "crash")
-	if !c.survived() || !slices.ContainsFunc(c.badControls, func(b badControl) bool { return b.Column == cases.LongWork }) {
+	isLongWork := func(b badControl) bool { return b.Column == cases.LongWork }
+	if !c.survived() || !slices.ContainsFunc(c.badControls, isLongWork) {
 		t.Errorf("%v with %d bad controls", namesOf(c.results()), len(c.badControls))
 	}
 }

@@ -167,7 +167,7 @@ func (c *checked) write(out io.Writer) {
 		cli.WriteLine(out, "  model: ", model)
 	}
 	if c.overlap != nil && c.code() != cli.ExitViolation {
-		fmt.Fprintln(out, "  as in compare, the overlap is not excused; the exit code is that of a CI check, which excuses it")
+		fmt.Fprintln(out, "  as in compare, nothing is excused; the exit code is that of a CI check")
 	}
 	for _, assumed := range c.Assumed {
 		cli.WriteLine(out, "  assumed: ", assumed)
