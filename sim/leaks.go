@@ -24,6 +24,9 @@ func (s Stray) Managed() bool {
 	})
 }
 
+// Crashed reports whether the goroutine's process had crashed before the end of the world.
+func (s Stray) Crashed() bool { return s.Process != s.Process.node.process || s.Process.node.crashed }
+
 // Source is where the goroutine waits in the code under test, as "lock.go:45"; "" = it runs none of that code.
 func (s Stray) Source() string {
 	if i := slices.IndexFunc(s.Stack, lockcode.Owns); i >= 0 {
@@ -51,7 +54,7 @@ func (r *Result) addStrays(w *World) {
 	all := goroutinesOf(func(p *Process) bool { return p.node.world == w })
 	for p, goroutines := range all { // order-free: Strays promises no order
 		for _, g := range goroutines {
-			if s := (Stray{g, p}); s.Managed() || p == p.node.process && !p.node.crashed {
+			if s := (Stray{g, p}); s.Managed() || !s.Crashed() {
 				r.Strays = append(r.Strays, s)
 			}
 		}

@@ -27,6 +27,9 @@ func (r *run) reportLeaks(result *sim.Result) {
 	}
 	bySite := map[LeakSite][]sim.Stray{}
 	for _, s := range result.Strays {
+		if r.entry.Library && wasCutOff(s) {
+			continue
+		}
 		site := LeakSite{s.Source(), lockcode.CallChain(s.Stack)}
 		bySite[site] = append(bySite[site], s)
 	}
@@ -42,6 +45,14 @@ func (r *run) reportLeaks(result *sim.Result) {
 	if !slices.ContainsFunc(leaked, sim.Stray.Managed) { // those keep their labels
 		o.Leaks, o.LeakSource = sim.NameStrays(leaked)
 	}
+}
+
+// wasCutOff reports whether the harness itself has kept a goroutine from ending. It stops the tickers of a process
+// that crashes, and all of them at the end of a run, so a call that polls with one never returns. Only the built-in
+// locks have to watch the context of their machine.
+func wasCutOff(s sim.Stray) bool {
+	call, inCall := s.Purpose.(*requests.Call)
+	return s.Crashed() || s.Managed() && inCall && call.IsUnderWay()
 }
 
 // accumulate reports whether the goroutines of one site grow with use. Each handle may start some once, in its

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/impl"
@@ -123,6 +124,52 @@ func TestLeaksAreToldApart(t *testing.T) {
 			}
 			if !slices.Equal(got, test.want) || d.Seeds != row.Leaks.Seeds {
 				t.Errorf("got %v in %d of %d leaking seeds, want %v", got, d.Seeds, row.Leaks.Seeds, test.want)
+			}
+		})
+	}
+}
+
+// A crash, and the end of a run, stop the ticker for which a waiter is waiting.
+func TestCallThatWasCutOffIsNoLeak(t *testing.T) {
+	for name, test := range map[string]struct {
+		program, fault string
+		atHold         func()
+		leaks          bool
+	}{
+		"crash":        {program: "lock, work 900ms, unlock", fault: "crash c2 at 500ms"},
+		"end":          {program: "lock, work 900ms, unlock", fault: "crash c1 at 500ms"},
+		"beside crash": {"lock, unlock, lock, unlock, lock, work 900ms, unlock", "crash c2 at 500ms", renewForever, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			setup := setupFor(t, picklock.Lock{New: func(m *picklock.Machine) (picklock.Mutex, error) {
+				db := m.Redis()
+				return picklock.Mutex{
+					Lock: func(context.Context) error {
+						tick := m.Clock().NewTicker(10 * time.Millisecond)
+						defer tick.Stop()
+						for range tick.Chan() {
+							if db.SetNX(context.Background(), m.Key(), "taken", 0).Val() {
+								break
+							}
+						}
+						if test.atHold != nil {
+							go test.atHold()
+						}
+						return nil
+					},
+					Unlock: func(ctx context.Context) error { return db.Del(ctx, m.Key()).Err() },
+				}, nil
+			}}, test.program)
+			var err error
+			setup.Scenario, err = scenarios.Parse("test.yaml", fmt.Appendf(nil, `{name: test, lock: {lease: 1s}, clients: 2,
+  program: {c1: [%s], c2: [wait 100ms, lock, unlock]}, faults: %q, heal: 1s, until: 2s, grace: 1s}`,
+				test.program, test.fault))
+			if err != nil {
+				t.Fatal(err)
+			}
+			setup.WorkloadOnly = true
+			if got := finish(t, setup).LeakSites; len(got) > 1 || (len(got) == 1) != test.leaks {
+				t.Errorf("it leaks at %v", got)
 			}
 		})
 	}
