@@ -65,7 +65,7 @@ func (c *client) endTimerCall(call *functionCall) {
 // timerThread finds or adds an idle one beside a client.
 func (r *run) timerThread(beside *client) *client {
 	for _, c := range r.clients {
-		if c.ofTimer && c.process == beside.process && c.function.returned {
+		if c.ofTimer && c.process == beside.process && c.function.returned && c.function.working == 0 {
 			return c
 		}
 	}

@@ -47,7 +47,8 @@ func newDatabase(r *run) sim.Service {
 // Store implements declared.StandIn.
 func (s standIn) Store(ctx context.Context, a declared.Access) string {
 	c := s.client
-	if call := s.run.policy.callOf(s, ctx); call != nil {
+	call := s.run.policy.callOf(s, ctx)
+	if call != nil {
 		c = call.by
 	}
 	if size := len(a.Key) + len(a.Value); a.Key == "" || size > mostStored {
@@ -57,7 +58,12 @@ func (s standIn) Store(ctx context.Context, a declared.Access) string {
 		return ""
 	}
 	ticket, access := fmt.Sprint(c.number, ".", c.accesses.Add(1)), pendingAccess{a, c, c.source(ctx)}
-	c.do(func() { c.run.database.pending[ticket] = access })
+	c.do(func() {
+		if call != nil {
+			access.by = call.thread
+		}
+		c.run.database.pending[ticket] = access
+	})
 	reply, _ := c.store.Do(c.process.Context(), a.Command, a.Key, a.Value, ticket) // it fails only with the machine
 	before, _ := reply.(string)
 	return before

@@ -47,7 +47,9 @@ type functions struct {
 // functionCall is one call of a job or a loop.
 type functionCall struct {
 	by *client
-	id int64 // the index of its first event
+	// thread has the call in the history. It is the engine's, and differs from by only if that was busy.
+	thread *client
+	id     int64 // the index of its first event
 	// words are its entry point and its inputs, if the job declares calls.
 	words []string
 	// phase is the latest of the operations as which the call is recorded, and open says that it has not returned.
@@ -91,8 +93,8 @@ func (c *client) callFunction(call *functionCall, begun, ended func()) {
 	call.by, call.cancel, first.Of = c, cancel, call
 	ctx = declared.WithInvocation(ctx, declared.Invocation{Words: call.words, Call: call})
 	c.do(func() {
-		c.beginCall(call, first)
-		c.run.recorder.waits(c, true)
+		c.beginOnFreeThread(call, first)
+		c.run.recorder.waits(call.thread, true)
 		begun()
 	})
 	c.called.Store(call)
@@ -108,6 +110,7 @@ func (c *client) callFunction(call *functionCall, begun, ended func()) {
 		returned.Error = oneLineText(err)
 	}
 	c.do(func() {
+		c := call.thread
 		call.returned = true
 		c.run.markReturn(call, &returned)
 		c.add(returned)
@@ -123,10 +126,24 @@ func (c *client) callFunction(call *functionCall, begun, ended func()) {
 	c.settled(err)
 }
 
+// beginOnFreeThread records the start of a call. The one before may have begun to work after its return, from a timer
+// for example. A thread of the history does one thing at a time, so the new call then gets another.
+func (c *client) beginOnFreeThread(call *functionCall, first *requests.Call) {
+	if c.function == nil || c.function.working == 0 {
+		c.beginCall(call, first)
+		return
+	}
+	free := c.run.timerThread(c)
+	moved := free.calls.Begin(faults.Acquire, false)
+	first.Return()
+	first.Continue(moved)
+	free.beginCall(call, moved)
+}
+
 // beginCall records the event that gives a call its identity.
 func (c *client) beginCall(call *functionCall, first *requests.Call) {
 	c.function, c.callID = call, int64(len(c.run.recorder.history.Events))+1
-	call.id = c.callID
+	call.id, call.thread = c.callID, c
 	e := history.Event{F: history.Acquire}
 	if len(call.words) > 0 {
 		e.Value = call.words[0]

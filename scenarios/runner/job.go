@@ -179,7 +179,7 @@ func (s standIn) doWork(ctx context.Context, call *functionCall) error {
 	stack := c.source(ctx)
 	span, result := call.enter(declared.IsWrite(ctx))
 	defer call.leave()
-	c.do(func() { call.by.workBegins(stack) })
+	c.do(func() { call.thread.workBegins(stack) })
 	life, end := context.WithCancel(c.process.Context())
 	defer end()
 	defer context.AfterFunc(ctx, end)()
@@ -188,7 +188,7 @@ func (s standIn) doWork(ctx context.Context, call *functionCall) error {
 			result = life.Err()
 		}
 	}
-	c.do(func() { call.by.workEnds(result) })
+	c.do(func() { call.thread.workEnds(result) })
 	return result
 }
 

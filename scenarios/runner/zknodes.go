@@ -89,7 +89,7 @@ func (w *nodeWatcher) onlyCall(by *client) (id int64) {
 	open := 0
 	w.run.forCallsOf(by, func(call *functionCall) {
 		if !call.returned && call.by.process == by.process {
-			id, open = call.by.callID, open+1
+			id, open = call.thread.callID, open+1
 		}
 	})
 	if open > 1 {
