@@ -14,7 +14,8 @@ export interface Request {
 }
 
 /** The argument of an exported lock. */
-export interface Machine extends Request {
+/** `host` and `port` are those of `server`. */
+export interface Machine extends Request, Address {
   name: string;
   url: string;
   /** One for each Redis server. */

@@ -86,6 +86,28 @@ func besideOtherCall(f facts) bool {
 	})
 }
 
+// nodeThreadsShareMachine is true if one process in Node had several threads. A request from the callback of a reply
+// then belonged to none of their calls.
+func nodeThreadsShareMachine(f facts) bool {
+	if !cause.Matches("node/*", f.History.Header.Implementation) {
+		return false
+	}
+	threads := map[string]int{} // by machine, since its last crash
+	for _, e := range f.History.Events {
+		other, used := threads[e.Node]
+		switch {
+		case e.F == history.Crash:
+			delete(threads, e.Node)
+		case e.Type != history.Invoke:
+		case used && other != e.Process:
+			return true
+		default:
+			threads[e.Node] = e.Process
+		}
+	}
+	return false
+}
+
 // guestSharedSession is true if threads in Java or Python used one ZooKeeper session. A request from a callback, or
 // through the Java client 3.4, counted for the first thread that was in a call.
 func guestSharedSession(f facts) bool {

@@ -53,6 +53,8 @@ var renamings = [...][]renaming{
 		{"unknown", "*/*/*", lockNamedByStore},
 
 		// These lasted until 7f16eeb2.
+		{"overlap/overwritten/background", "overlap/overwritten/*", nodeThreadsShareMachine},
+		{"overlap/deleted/background", "overlap/deleted/*", nodeThreadsShareMachine},
 		{"overlap/overwritten/getset", "overlap/overwritten/acquire overlap/expired/old-timestamp", byGetSet},
 		{"overlap/overwritten/acquire", "overlap/expired/old-timestamp", overwrote.and(not(byGetSet))},
 		{"overlap/deleted/acquire overlap/deleted/clean-up", "overlap/expired/old-timestamp", cites(cause.Deleted)},

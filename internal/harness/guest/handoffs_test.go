@@ -87,6 +87,49 @@ func TestQueuedCommandsKeepTheirCalls(t *testing.T) {
 	checkReleases(t, start(t, prepare(t, File{Path: file})).Locks[0], twoThreads, "del")
 }
 
+// In the first two, the release sends DEL from the callback of a reply. All threads share one connection, on which the
+// waiter's requests and a heartbeat come in between. In the last, one socket connects again for each request.
+const callbackRelease = `const net = require('node:net');
+const { promisify } = require('node:util');
+const { setTimeout: sleep } = require('node:timers/promises');
+const wire = (words) => '*' + words.length + '\r\n' + words.map((w) => '$' + w.length + '\r\n' + w + '\r\n').join('');
+let shared;
+function connect({ host, port }) {
+  const waiting = [];
+  const socket = net.connect(port, host).on('data', (data) => {
+    for (const line of String(data).split('\r\n')) if (/^[:+*]/.test(line)) waiting.shift()(null, line);
+  });
+  const send = (words, back) => waiting.push(back) && socket.write(wire(words));
+  setInterval(() => send(['MGET', 'job', 'none'], () => send(['EXISTS', 'job'], () => {})), 100);
+  return send;
+}
+const lockWith = (send, release) => ({
+  async lock() { while ((await promisify(send)(['SETNX', 'job', 'x'])) !== ':1') await sleep(1); },
+  unlock: () => promisify(release)(),
+});
+const calling = (later) => (m) => {
+  const send = (shared ??= connect(m));
+  return lockWith(send, (back) => send(['MGET', 'job', 'none'], () => later(() => send(['DEL', 'job'], back))));
+};
+exports.lockAtOnce = calling((f) => f());
+exports.lockLater = calling(setImmediate);
+exports.lockReconnects = (m) => {
+  const socket = new net.Socket();
+  const send = (words, back) => socket.connect(m.port, m.host, () => socket.write(wire(words)))
+    .once('data', (data) => socket.once('close', () => back(null, String(data).trim())).end());
+  return lockWith(send, (back) => send(['DEL', 'job'], back));
+};`
+
+func TestCallbacksKeepTheirCalls(t *testing.T) {
+	locks := start(t, prepare(t, File{Path: writeFile(t, "callbacks.js", callbackRelease)})).Locks
+	if len(locks) != 3 {
+		t.Fatalf("%d locks, want 3", len(locks))
+	}
+	for _, lock := range locks {
+		t.Run(lock.Entry.Name, func(t *testing.T) { checkReleases(t, lock, twoThreads, "DEL") })
+	}
+}
+
 // checkReleases wants each release of twoThreads to have sent one request with a command, from a line of the lock.
 func checkReleases(t *testing.T, lock Lock, text, command string) {
 	scenario, err := scenarios.Parse("case.yaml", []byte(text))

@@ -19,6 +19,7 @@ import (
 // nodeSimulated is what the programs print that have no counterpart without the shim.
 var nodeSimulated = map[string]string{
 	"tls":       `^\+PONG\n--`,
+	"reconnect": `^\+PONG\n\+PONG\n--`,
 	"esm":       `^0\n--`,
 	"framework": `^\[ 'c1' \] undefined 1 2\n--`, // two machines at a time need two instances
 	"optional":  `^0\n--`,

@@ -2,6 +2,8 @@
 import dns from 'node:dns';
 import net from 'node:net';
 
+export const ZOOKEEPER_PORT = 2181;
+
 const { Socket: RealSocket, isIP } = net;
 const { lookup: realLookup } = dns;
 const { connect } = RealSocket.prototype;

@@ -1,12 +1,11 @@
 // The user's lock objects, and the calls to them.
+import { ZOOKEEPER_PORT } from './addresses.mjs';
 import * as disk from './disk.mjs';
 import { abort, isDefect, report, textOf } from './errors.mjs';
 import { ask, decode, encode } from './host.mjs';
 import { machine, purpose } from './machine.mjs';
 import * as modules from './modules.mjs';
 import { stackOf } from './stacks.mjs';
-
-const ZOOKEEPER_PORT = 2181;
 
 /** @type {Record<string, string>} */
 const METHODS = Object.fromEntries(
@@ -53,6 +52,7 @@ export function machineOf([lease, permits, addresses, ...keys]) {
   return {
     ...readRequest([lease, permits, ...keys]),
     name: machine.name,
+    ...servers[0],
     server: servers[0],
     servers,
     timeServer: parseAddress(machine.timeServer),

@@ -4,9 +4,10 @@ import net from 'node:net';
 import os from 'node:os';
 import { Duplex } from 'node:stream';
 import tls from 'node:tls';
-import { optionsOf, validate, validateTimeout } from './addresses.mjs';
+import { optionsOf, validate, validateTimeout, ZOOKEEPER_PORT } from './addresses.mjs';
 import { encode } from './host.mjs';
 import { machine, patch, purpose } from './machine.mjs';
+import { Awaited } from './replies.mjs';
 import { advice, here, refusal, site, unsupported } from './stacks.mjs';
 import { Timer } from './timers.mjs';
 
@@ -15,7 +16,7 @@ import { Timer } from './timers.mjs';
 /** @type {Record<string, string>} */
 const CODES = { refused: 'ECONNREFUSED', reset: 'ECONNRESET', timeout: 'ETIMEDOUT' };
 
-const SERVER_PORTS = [2181, 6379, 26379];
+const SERVER_PORTS = [ZOOKEEPER_PORT, 6379, 26379];
 
 // In seconds. Node sends ten probes, one a second; without a delay of its own it leaves that of Linux.
 const PROBING = 10;
@@ -28,6 +29,12 @@ export class Socket extends Duplex {
   #keepAlive = 0;
   /** @type {Timer | undefined} */
   #inactivity;
+  /** @type {Awaited | undefined} */
+  #awaited;
+  /** The call that has asked to connect. */
+  #dialer = 0;
+  /** @type {{send: () => void, done: Done} | undefined} A write that waits for the connection. */
+  #early;
   connecting = false;
   pending = true;
   localAddress = machine.ip;
@@ -46,15 +53,43 @@ export class Socket extends Duplex {
     const { port = 0, path } = options;
     const host = String(options.host || 'localhost');
     if (path) throw unsupported('a Unix socket');
-    if (this.#home.sockets.has(this.#id)) throw unsupported('connecting a socket for the second time');
+    if (this.#awaited && !this.destroyed) throw unsupported('connecting a socket that has not been closed');
+    if (this.destroyed) this.#reuse();
     this.remoteAddress = host;
     this.remotePort = Number(port);
+    this.#awaited = new Awaited(this.remotePort);
+    this.#dialer = purpose.getStore() ?? 0;
     this.connecting = true;
     this.#home.sockets.set(this.#id, this);
     if (!SERVER_PORTS.includes(this.remotePort)) this.#home.send(`from 0 ${encode(advice())} ${encode(here())}`);
     this.#home.send(`dial ${this.#id} ${encode(host)} ${this.remotePort}`);
     this.#home.send(`keepalive ${this.#id} ${this.#keepAlive}`);
     return this;
+  }
+
+  /** Makes a closed socket new, as Node's own does. To the host it is another connection. */
+  #reuse() {
+    if (this.#early) {
+      this.off('connect', this.#early.send);
+      const code = 'ERR_SOCKET_CLOSED_BEFORE_CONNECTION';
+      this.#early.done(Object.assign(new Error('Socket closed before the connection was established'), { code }));
+      this.#early = undefined;
+    }
+    this.#home.sockets.delete(this.#id);
+    this.#id = ++this.#home.lastId;
+    this.pending = true;
+    /** @type {any} */ (this)._undestroy();
+    this.once('connect', () => this.read(0));
+  }
+
+  /**
+   * Runs the listeners of an event for the call that has caused it. After its return, they work in the background.
+   * @param {number} call
+   * @param {() => unknown} emit
+   */
+  #emitFor(call, emit) {
+    if (this.#home.cancels.has(call)) purpose.run(call, emit);
+    else emit();
   }
 
   /**
@@ -65,11 +100,14 @@ export class Socket extends Duplex {
   deliver(verb, field) {
     this.#inactivity?.refresh();
     if (verb === 'data') {
-      this.push(Buffer.from(field, 'hex'));
+      const bytes = Buffer.from(field, 'hex');
+      this.#emitFor(this.#awaited?.answered(bytes) ?? 0, () => this.push(bytes));
     } else if (verb === 'open') {
       this.connecting = this.pending = false;
-      this.emit('connect');
-      this.emit('ready');
+      this.#emitFor(this.#dialer, () => {
+        this.emit('connect');
+        this.emit('ready');
+      });
     } else if (field === 'eof') {
       this.push(null);
       this.read(0);
@@ -95,15 +133,19 @@ export class Socket extends Duplex {
     if (this.#home !== machine) {
       throw refusal('two machines use one connection, which a shared package keeps in a global variable');
     }
-    const data = chunks.map(({ chunk }) => chunk.toString('hex')).join('');
-    const action = `write ${this.#id} ${purpose.getStore() ?? 0} ${data} ${machine.traced ? encode(site()) : ''}`;
+    const bytes = Buffer.concat(chunks.map(({ chunk }) => chunk));
+    const call = purpose.getStore() ?? 0;
+    const action = `write ${this.#id} ${call} ${bytes.toString('hex')} ${machine.traced ? encode(site()) : ''}`;
     const send = () => {
+      this.#early = undefined;
+      this.#awaited?.wrote(bytes, call);
       machine.send(action);
       this.#inactivity?.refresh();
       done();
     };
-    if (this.pending) this.once('connect', send);
-    else send();
+    if (!this.pending) return send();
+    this.#early = { send, done };
+    this.once('connect', send);
   }
 
   /**
