@@ -107,9 +107,10 @@ func (w terminal) writeSummary(t *table) {
 // writeEnd says what to look at next. replay gives the command that repeats the run in a directory.
 func (w terminal) writeEnd(t *table, folder string, replay func(dir string) string) {
 	if c, saved := t.featuredCounterexample(); c != nil {
-		sentence := fmt.Sprintf("Replay a counterexample, such as that of %s under %s:", c.lock, c.fault)
+		fault := t.columns[slices.IndexFunc(t.columns, func(col column) bool { return col.name == c.fault })].phrase()
+		sentence := fmt.Sprintf("Replay a counterexample, such as that of %s under %s:", c.lock, fault)
 		if saved.pattern == mechanism.LoserEnters.Ref {
-			sentence = fmt.Sprintf("Replay the GETSET race, which gave %s two holders under %s:", c.lock, c.fault)
+			sentence = fmt.Sprintf("Replay the GETSET race, which gave %s two holders under %s:", c.lock, fault)
 		}
 		fmt.Fprintln(w.out)
 		w.paragraph(sentence, "")
