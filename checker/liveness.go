@@ -156,6 +156,9 @@ func (tl *Timeline) judgeStarvation(options Options, f *findings) Verdict {
 // bound, although its record named nobody, or somebody who was waiting for it. Where the record names somebody who has
 // no use for it, that is the matter of Orphan.
 func (tl *Timeline) judgeWakeUps(options Options, f *findings) Verdict {
+	for _, log := range tl.locks {
+		tl.revivedKeys(log, f)
+	}
 	m, otherwise, ok := tl.aftermath(options)
 	if !ok {
 		return otherwise

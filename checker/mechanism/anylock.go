@@ -113,6 +113,8 @@ func (l *lock) inferReplaced(b ledger.Breach) inference {
 		return infer(v, "L6")
 	case l.ledger.ClockFault(v.By.Time, v.By.Client, b.Own.By.Client) != nil:
 		return infer(v, "L6") // the GETSET need not have been in a race: a wrong clock can make any key look expired
+	case b.Rival != nil && len(b.Rival.Writes) > 0 && b.Rival.Writes[0].Writer == v.By:
+		return infer(v, "L6") // this GETSET was the last write of an acquire that succeeded, so it need not have lost
 	case b.Own.By.Runs(v.Key, "GETSET"):
 		return infer(v, "R1", "L6")
 	}

@@ -212,6 +212,8 @@ func (w wording) ofLeftovers() string {
 		return "it is persistent, and other nodes are ephemeral"
 	case cause.Reappeared:
 		return w.say("%s had deleted it at %s, but %s had it from %s on", w.Other, w.Other.Time, v.Store, v.By.Time)
+	case cause.Revived:
+		return w.say("%s had deleted %s at %s, and the next write had the same value", w.Other, v, w.Other.Time)
 	case cause.Unbalanced:
 		return w.say("%s changed %s at %s, and by %s that thread's changes added up to %+d", e, v, e.Time, w.To, w.Count)
 	case cause.CounterFell:

@@ -89,6 +89,11 @@ var checks = map[cause.Fact]func(claim) bool{
 		return c.by.Kind == evidence.Restored && holds(c.made.After, c.Member) && isRequest(c.other) &&
 			holds(deleted.Before, c.Member) && !holds(deleted.After, c.Member)
 	},
+	cause.Revived: func(c claim) bool {
+		deleted := change(c.other, c.key)
+		return c.request == c.by && c.made.Before == nil && isRequest(c.other) && c.other.Client != c.by.Client &&
+			c.position(c.other) < c.position(c.by) && deleted.After == nil && deleted.Before.Data == c.made.After.Data
+	},
 	cause.Unbalanced: func(c claim) bool {
 		sum := 0
 		for _, e := range c.entries()[c.position(c.request):] {

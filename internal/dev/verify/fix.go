@@ -6,11 +6,13 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
 // Fix reports where the printed text of a fix contradicts a run or its declarations. It reads the words and the record,
@@ -83,6 +85,11 @@ var contradictions = []contradiction{
 	never(`(with|in|or) one script|(with|in) a script`, claim.isScript, cause.Deleted, cause.Changed),
 	never(`the script`, func(c claim) bool { return !c.isScript() }, cause.Deleted, cause.Changed),
 	never(`give it a TTL`, func(c claim) bool { return c.made.Before.Deadline != 0 }, cause.Deleted),
+	never(`not in two requests`, claim.readReplacedValue, cause.Read),
+	never(`has read the (other hold's|holder's) value`, func(c claim) bool { return !c.readReplacedValue() }, cause.Read),
+	never(`once the subscription is set`, claim.nobodyListens, cause.Silent),
+	never(`^Reset the handle's state`, claim.lostConnection, cause.Silent),
+	never(`Renew with one script`, func(c claim) bool { return c.Role == ledger.Reentry }, cause.Changed),
 	never(`Store a random token`, claim.valuesDiffer, cause.Deleted),
 	never(`Set the TTL in the request`, claim.createdWithTTL, cause.Stayed),
 	never(`Make the node ephemeral`, func(c claim) bool { return c.made.After.Ephemeral }, cause.Stayed),
@@ -95,6 +102,27 @@ var contradictions = []contradiction{
 }
 
 func (c claim) isScript() bool { return strings.HasPrefix(strings.ToUpper(c.request.Args[0]), "EVAL") }
+
+// readReplacedValue reports whether a read had already seen the value that its call then deleted or replaced.
+func (c claim) readReplacedValue() bool {
+	seen := c.valueAfter(c.request, c.key)
+	return seen != nil && seen.Data == c.made.Before.Data && slices.Contains(c.request.Items, seen.Data) &&
+		!slices.ContainsFunc(c.entries()[c.position(c.request):c.position(c.other)], func(e *evidence.Entry) bool {
+			return change(e, c.key).Key != ""
+		})
+}
+
+func (c claim) nobodyListens() bool {
+	return !c.any(func(e *evidence.Entry) bool { return isRequest(e) && len(e.Topics) > 0 })
+}
+
+func (c claim) lostConnection() bool {
+	return c.any(func(e *evidence.Entry) bool { return c.Event != nil && c.sentBy(e) && e.Reset != 0 && e.Reset <= c.To })
+}
+
+func (c claim) faultBy(at time.Duration) bool {
+	return c.event(func(e *history.Event) bool { return e.F == history.FaultApplied && e.Time <= at }) != nil
+}
 
 func (c claim) granted() bool { return c.request.Reply == "OK" && c.request.Writes }
 

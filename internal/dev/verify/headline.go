@@ -53,6 +53,9 @@ var implications = []struct {
 	{"errors/handle/", cause.SessionExpired, "the session is the caller's", headline.ownSession},
 	{"stuck/leaked/", cause.Stayed, "the data is on the current primary", headline.onPrimary},
 	{"stuck/leaked/", cause.Stayed, "a request that renewed the key is cited", headline.citesRenewal},
+	{"stuck/leaked/no-ttl", cause.Returned, "no release has left the key without a fault", headline.hindered},
+	{"overlap/overwritten/getset", cause.Changed, "a GETSET has lost a race", headline.citesRace},
+	{"overlap/expired/old-timestamp", cause.OldTimestamp, "it was a lease old too soon", headline.agedEarly},
 	{"overlap/", cause.TTLSet, "the key is the lock's", headline.ofLock},
 	{"overlap/", cause.LastWrote, "the key is the lock's", headline.ofLock},
 }
@@ -104,6 +107,25 @@ func (h headline) citesRenewal(c claim) bool {
 		len(c.prolonging(h.v.From, h.v.To)) == 0 || slices.ContainsFunc(h.claims, func(x claim) bool {
 		return slices.Contains([]cause.Fact{cause.Prolonged, cause.RenewedUnheld, cause.TTLSet, cause.NoTTL}, x.Fact)
 	})
+}
+
+func (headline) hindered(c claim) bool {
+	return c.Event.F != history.Release || c.Event.Type != history.OK || c.faultBy(c.Event.Time) ||
+		c.any(func(e *evidence.Entry) bool { return isRequest(e) && e.Call == 0 }) // the release's may be among them
+}
+
+func (h headline) citesRace(claim) bool {
+	return slices.ContainsFunc(h.claims, func(x claim) bool {
+		return x.Fact == cause.LostRace && slices.ContainsFunc(words(x.other), func(word string) bool {
+			return strings.EqualFold(word, "GETSET")
+		})
+	})
+}
+
+// agedEarly requires that the rival came less than a lease after the write, and about a lease after the first attempt.
+func (h headline) agedEarly(c claim) bool {
+	taken, lease := h.claims[0].request.Time, c.Header.Lease
+	return taken < c.request.Time+lease && taken+10*time.Millisecond >= c.other.Sent+lease
 }
 
 // ofLock accepts a lock key, and a key that a request names beside one, such as a session's. The lock keys of a lock

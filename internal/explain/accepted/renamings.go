@@ -61,6 +61,8 @@ var renamings = [...][]renaming{
 		{"overlap/expired/clock", "overlap/expired/old-timestamp", clockChanged},
 		{"overlap/overwritten/getset", "overlap/expired/clock", byGetSet.and(facts.BlamesServerClock)},
 		{"overlap/overwritten/acquire", "overlap/expired/clock", overwrote.and(not(byGetSet)).and(facts.BlamesServerClock)},
+		{"stuck/leaked/no-ttl", "stuck/leaked/release stuck/leaked/permit", cites(cause.NoTTL)},
+		{"unknown", "stuck/leaked/revived", always},
 		{"unknown stuck/asleep/no-reply stuck/asleep/no-request", "stuck/lost/server", always},
 	},
 	withSignatures: {

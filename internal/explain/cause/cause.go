@@ -164,7 +164,9 @@ func (a *analysis) ofLock() []Clause {
 		return a.deadlock()
 	case checker.KindBlocked:
 		return a.first(a.leftInQueue, a.leakedNode, a.asleep)
-	case checker.KindStuck, checker.KindPending, checker.KindOrphan, checker.KindPhantomEffect:
+	case checker.KindOrphan:
+		return a.first(a.revivedKey, a.stuck)
+	case checker.KindStuck, checker.KindPending, checker.KindPhantomEffect:
 		return a.stuck()
 	case checker.KindClobbered:
 		return a.first(a.clobbered, a.stuck)

@@ -53,6 +53,7 @@ const (
 	Reappeared     Fact = "reappeared"      // no client created Value or its Member, whose original Other had deleted
 	Unbalanced     Fact = "unbalanced"      // from Request on up to To, its thread changed Value's size by Count
 	OldTimestamp   Fact = "old-timestamp"   // Request wrote Value, a time that its call had first sent with Other
+	Revived        Fact = "revived"         // Request created Value with the data that Other had just deleted
 	CounterFell    Fact = "counter-fell"    // Request found a counter below what Other had left it at
 )
 

@@ -5,7 +5,6 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/impact"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
@@ -78,8 +77,7 @@ func (a *analysis) brokenHandle(latest int) (clauses []Clause) {
 		return nil // any handle would have failed
 	case a.lossBefore(op, won) != nil:
 		clauses = a.lossBefore(op, won)
-	case a.Invocation(op).F != history.Release &&
-		a.LastFault(a.Result(op).Time, func(impact.Impact) bool { return true }) == nil:
+	case a.Invocation(op).F != history.Release && !a.FaultBy(a.Result(op).Time):
 		return nil // it may never have worked
 	}
 	again := a.about(FailedAgain, latest)

@@ -38,7 +38,8 @@ func (a *analysis) leftover(v *ledger.Version, writer *ledger.Entry) []Clause {
 	case v.Value.Deadline == 0 && !timestamp.MatchString(v.Value.Data):
 		c := a.of(NoTTL, writer)
 		c.Value = v
-		return slices.Concat(clauses, []Clause{c}, a.ended(a.Ending(writer, a.at)))
+		ending := a.Ending(writer, a.at)
+		return slices.Concat(clauses, []Clause{c}, a.ended(ending), a.unhinderedRelease(ending))
 	case v.Value.Deadline == 0 || set.By.AbsoluteExpiry():
 		a.suspect(a.ClockFault(a.at, v.Store, set.By.Client), set.Writer)
 		fallthrough
@@ -52,6 +53,34 @@ func (a *analysis) leftover(v *ledger.Version, writer *ledger.Entry) []Clause {
 		}
 	}
 	return append(clauses, a.writerEnd(v, writer)...)
+}
+
+// unhinderedRelease says what a release had last heard, if it succeeded and no fault had been injected by then. A key
+// that it has left is its own bug, which a TTL would only hide. The event may be nil.
+func (a *analysis) unhinderedRelease(e *history.Event) []Clause {
+	if e == nil || e.F != history.Release || e.Type != history.OK || a.FaultBy(e.Time) {
+		return nil
+	}
+	return a.lastHeard(a.Op(e))
+}
+
+// revivedKey finds the write by which the violation's key came back, with the value that another client had deleted.
+func (a *analysis) revivedKey() []Clause {
+	write := a.cited(func(e *history.Event) bool { return e.F == history.Request })
+	if write == nil || !a.header.Opaque {
+		return nil
+	}
+	for _, e := range a.Entries {
+		for _, v := range e.Versions {
+			if end := v.Previous; e.After < write.Index && write.Index <= e.Through && v.Exists() && end != nil &&
+				!end.Exists() && end.Previous.Exists() && end.Previous.Value.Data == v.Value.Data && end.By.IsRequest() {
+				c := a.on(Revived, v)
+				c.Other = end.By
+				return []Clause{c, a.stayed(v, "", e)}
+			}
+		}
+	}
+	return nil
 }
 
 // prolonged cites the last of the requests that kept a key from expiring during the violation.

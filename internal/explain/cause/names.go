@@ -17,16 +17,18 @@ var leakRows = []*Kind{
 	row("stuck/leaked/foreign", "a key or node that is no part of the lock is taken for a holder",
 		has(AmongEphemeral)).or(has(Stayed, byServer)),
 	row("stuck/leaked/renewed", "renewal keeps or recreates the key while its client has no hold", has(RenewedUnheld)),
-	row("stuck/leaked/no-ttl", "a key without a TTL, or a persistent node, outlives its owner", has(NoTTL)),
+	row("stuck/leaked/revived", "an acquire brings back the key that another client has released", has(Revived)),
+	row("stuck/leaked/no-ttl", "a key without a TTL, or a persistent node, outlives its owner",
+		has(NoTTL), lacks(Silent, by(ledger.Release)), lacks(Replied, by(ledger.Release))),
 	row("stuck/leaked/clock", "a wrong or stepped clock makes a key outlive its lease", has(NeedsClock), has(Stayed)),
 	row("stuck/leaked/long-ttl", "a key whose TTL is far longer than the lease outlives its owner",
 		has(TTLSet, overTwoLeases), has(Stayed)),
 	row("stuck/leaked/restored", "a failover or restart brings back a key or member that had been removed",
 		has(Stayed), has(Reappeared)),
 	row("stuck/leaked/crash", "what a crashed client wrote stays too long", has(Stayed), has(Crashed)),
-	row("stuck/leaked/lost-reply", "an acquire's write stays when its reply does not arrive",
+	row("stuck/leaked/lost-reply", "an acquire's write stays when its reply is lost or late",
 		has(Stayed), has(Replied, by(ledger.Acquire, ledger.Reentry), unanswered)),
-	row("stuck/leaked/clobbered", "a failed acquire replaces the holder's value, which then stays",
+	row("stuck/leaked/clobbered", "a failed acquire replaces another client's value, and its own then stays",
 		has(Stayed), has(Changed), has(Returned, by(ledger.Acquire), failure)),
 	row("stuck/leaked/late-retry", "an acquire goes on after it has given up, and takes the lock for nobody",
 		has(RetriedLate)),
@@ -77,8 +79,8 @@ var overlapRows = []*Kind{
 	leaseRow("overlap/unrenewed/refused", "a renewal finds the key gone, and the hold goes on", has(Missed)),
 	row("overlap/lost/failover", "a promoted replica does not have the holder's key",
 		has(Wrote), has(Fault, ofKind(history.FaultFailOver))).also(classErrors),
-	row("overlap/lost/server", "the server loses a holder's key, as in a restart", has(Wrote), has(Vanished)).
-		also(classErrors),
+	row("overlap/lost/server", "a holder's key or node is lost on the server, as in a restart",
+		has(Wrote), has(Vanished)).also(classErrors),
 
 	row("overlap/expired/session", "a holder relies on the lock after its session has expired",
 		has(Held), has(SessionExpired)),
@@ -90,16 +92,16 @@ var overlapRows = []*Kind{
 		has(TTLKept, by(ledger.Acquire))),
 	row("overlap/expired/short-ttl", "the key's TTL is shorter than the lease", has(TTLSet, short), has(Expired)).
 		or(has(ExpiredAtOnce, relative)),
-	row("overlap/expired/late-start", "the holder does not count its lease from the request, whose reply came late",
+	row("overlap/expired/late-start", "the holder does not count its lease from the request, and a delay uses it up",
 		has(Delayed), has(Expired)).or(has(Delayed), has(Deleted)).or(has(Delayed), has(Lapsed)),
-	row("overlap/expired/deadline", "the holder's deadline is later than the key's expiry",
+	row("overlap/expired/deadline", "the holder relies on the lock for longer than its key lasts",
 		has(Deadline), has(Expired)).or(has(Replied, by(ledger.Renewal), noAnswer), has(Deadline)).
 		or(has(Lapsed), has(Held)),
 
 	leaseRow("overlap/unrenewed/never-started", "no renewal is ever sent", has(NeverRenewed)),
 	leaseRow("overlap/unrenewed/no-effect", "a renewal reaches the key in time and does not prolong it",
 		has(Ineffective)),
-	leaseRow("overlap/unrenewed/gave-up", "renewal stops after one that failed or got no reply",
+	leaseRow("overlap/unrenewed/gave-up", "renewal stops after one that failed or got no reply in time",
 		has(Replied, by(ledger.Renewal), errored), has(NoRenewal), has(RenewalPeriod), lacks(WaitsAt)).
 		or(has(Replied, by(ledger.Renewal)), has(NoRenewal), has(RenewerEnded)),
 	leaseRow("overlap/unrenewed/unanswered", "renewals fail or get no reply until the lease ends",
@@ -154,11 +156,11 @@ var waitRows = []*Kind{
 
 // callRows: a call fails, or gives a wrong result.
 var callRows = []*Kind{
-	row("errors/handle/failed-release", "after a failed release, the handle only returns errors",
+	row("errors/handle/failed-release", "a release fails, and the handle's later calls fail without a request",
 		has(Returned, by(ledger.Release)), has(FailedAgain), has(Silent), lacks(SessionExpired)),
 	row("errors/handle/lost-hold", "after losing a hold or its session, the handle only returns errors",
 		has(Returned), has(FailedAgain), has(SessionExpired)).or(has(Returned), has(FailedAgain), has(Expired)),
-	row("errors/handle/failed-acquire", "after a failed acquire, the handle only returns errors",
+	row("errors/handle/failed-acquire", "the acquires of a handle keep failing, and send no request",
 		has(Returned, by(ledger.Acquire)), has(FailedAgain), has(Silent)),
 
 	row("query/answered/locally", "a query answers from its client's state, which is out of date",

@@ -60,6 +60,6 @@ func applicationAbouts(s *subject.Subject) map[string]string {
 		"overlap/overwritten/acquire":    "an acquire writes to another call's lock",
 		"overlap/overwritten/release":    "a release or cleanup writes to another call's lock",
 		"overlap/overwritten/background": "a request that no call waits for writes to another call's lock",
-		"overlap/lost/server":            "the server loses another call's lock, as in a restart",
+		"overlap/lost/server":            "another call's lock is lost on the server, as in a restart",
 	}
 }

@@ -55,6 +55,9 @@ func (l *Ledger) LastFault(until time.Duration, test func(impact.Impact) bool) *
 	return nil
 }
 
+// FaultBy reports whether any fault had been injected by an instant.
+func (l *Ledger) FaultBy(instant time.Duration) bool { return len(l.impacts().Until(instant)) > 0 }
+
 // Offset is how far a machine's wall clock was ahead at its last event up to an instant, from an arbitrary origin.
 func (l *Ledger) Offset(machine string, until time.Duration) time.Duration {
 	e := l.LastEvent(until, func(e *history.Event) bool { return e.Node == machine && !e.Clock.IsZero() })

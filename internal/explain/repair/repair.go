@@ -50,6 +50,12 @@ func also(needs traits, text string) step { return step{needs: needs, text: text
 // given is a step that only a run can justify.
 func given(shown func(cause.Facts) bool, text string) step { return step{shown: shown, text: text} }
 
+// besides makes a step an extra one.
+func (s step) besides() step {
+	s.extra = true
+	return s
+}
+
 func (p Program) suits(s step) bool {
 	return p.has(s.needs) && (s.shown == nil || p.facts != nil && s.shown(*p.facts))
 }

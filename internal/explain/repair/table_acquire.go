@@ -40,8 +40,15 @@ var acquireRepairs = []Repair{
 			on(inCollection, "Give the key a TTL in the request that adds the holder, and let each member expire too."),
 			otherwise("Set the TTL in the request that takes the lock, as in SET key token NX PX ttl. With a library, " +
 				"pass its option for the expiry."),
+			given(releaseSucceeded, "Also let a release that has not removed the [key] try again, or fail.").besides(),
 		},
 		"A client can crash or lose a reply after any request. If the key has no TTL then, nothing ever removes it.",
+	},
+	{
+		"stuck/leaked/revived",
+		only("Do not write back a value that was read: its holder can have released it since. A refused caller should " +
+			"write nothing."),
+		"Nobody owns the value any more, so nobody releases it, and all callers wait until it expires.",
 	},
 	{
 		"stuck/leaked/late-retry",
@@ -69,6 +76,7 @@ var acquireRepairs = []Repair{
 	{
 		"overlap/unlocked/error overlap/unlocked/no-request",
 		[]step{
+			given(skippedAcquire, "Request the lock on every path to the work, and wait for the reply before it begins."),
 			otherwise("Treat an error or a timeout of the acquire as a refusal, and skip the work."),
 			also(ofJob|knewItHadNoLock, "If it is meant to run without the lock then, declare {FailsOpen}."),
 		},

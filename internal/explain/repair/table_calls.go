@@ -5,10 +5,14 @@ var callRepairs = []Repair{
 	{
 		"errors/handle/*",
 		[]step{
+			given(neverAsked, "No call of this handle has sent a request. Do not keep the result of a setup or a "+
+				"connection that has failed: try it again in the next call."),
+			given(silentAfterFault, "Either the client does not connect again after the fault, or the handle's state is "+
+				"not reset on every path out of a hold or an acquire. Correct the one that the error comes from."),
 			otherwise("Reset the handle's state on every path out of a hold or an acquire."),
 			also(onZooKeeper, "Allow for a node that has ended with its session."),
 		},
-		"A handle that remembers a hold which is over refuses all later calls.",
+		"A handle that keeps a hold which is over, or a connection that has failed, refuses all later calls.",
 	},
 	{
 		"query/answered/locally",
@@ -58,7 +62,7 @@ var callRepairs = []Repair{
 	},
 	{
 		"errors/needless/query",
-		only("Treat a missing [key] as the answer \"free\", and not as an error."),
+		only("Return an error only if a request has failed. A missing [key], or that of another holder, is an answer."),
 		"A free lock often has no data on the server.",
 	},
 	{

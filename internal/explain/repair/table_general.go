@@ -69,7 +69,7 @@ const (
 	stopTheRenewer = "The lock is still renewed after the call has returned. Stop the renewer on every path, in a " +
 		"[finally], and then release."
 	keepRenewing    = "Keep renewing after a renewal has failed: catch its error, and try again."
-	resetTheFlags   = "Reset the process's own flags and mutexes in a [finally]."
+	resetTheFlags   = "Find what stops the call in its process, such as a flag or a mutex, and reset it in a [finally]."
 	retryAfterRival = "Refuse only while another client holds the lock, and try again when a rival's request gets in " +
 		"between."
 	keepAcquiring = "Keep trying to acquire after a request has failed."
@@ -77,5 +77,6 @@ const (
 	limitTheWait      = "If nothing ends the wait for a lost reply well within the lease, set a timeout that does."
 	dropTheConnection = "The connection is used again after a request on it has timed out. Close it at a timeout or an " +
 		"error, and open a new one."
+	stopWithoutRenewal = "When a renewal is refused, or none has succeeded for a lease, [stop]."
 	stopWithTheSession = "At a disconnect, and before the session can have expired, [stop]."
 )

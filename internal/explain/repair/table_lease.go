@@ -1,5 +1,7 @@
 package repair
 
+import "github.com/picklock-dev/picklock/internal/explain/ledger"
+
 // leaseRepairs are about how long the lock lasts.
 var leaseRepairs = []Repair{
 	{
@@ -58,6 +60,10 @@ var leaseRepairs = []Repair{
 			on(recreated, "Do not create the key again in a renewal. Treat a missing key as the loss of the lock."),
 			on(inScript, "Let the script change the key only if it still has your token, and treat any other result as "+
 				"the loss of the lock."),
+			given(writtenBy(ledger.Reentry), "Check the owner and re-acquire in one script, and treat any other result "+
+				"as the loss of the lock."),
+			given(writtenBy(ledger.Background), "Let timers and background tasks write the key only in a script that "+
+				"checks the token, and stop them when their call or hold ends."),
 			otherwise("Renew with one script that sets the TTL only if the key still has your token, as a library's " +
 				"own method does, and treat any other result as the loss of the lock."),
 		},
@@ -65,7 +71,8 @@ var leaseRepairs = []Repair{
 	},
 	{
 		"stuck/leaked/renewed late-loss-signal",
-		only("Stop the renewal and its timers before the release, also if the release then fails."),
+		only("Stop the renewal and its timers before the release, also if the release then fails, and whenever an " +
+			"acquire fails."),
 		"A renewer that outlives its hold keeps the key alive, or takes the release for a loss.",
 	},
 	{
@@ -170,7 +177,10 @@ var leaseRepairs = []Repair{
 				"reply counts every replica that can be promoted."),
 			on(replicated, "Confirm the write with WAIT on the same connection, and fail the acquire if too few "+
 				"replicas have it. If the lock need not survive a failover, do not declare {Replicated}."),
-			on(onRedis, "When a renewal is refused, or none has succeeded for a lease, [stop]."),
+			on(onRedis|renews, stopWithoutRenewal),
+			on(onRedis|ofLock, "Have the resource check a fencing token, or fail an acquire unless WAIT has counted every "+
+				"replica that can be promoted."),
+			on(onRedis, stopWithoutRenewal),
 		},
 		"Redis replicates asynchronously, so a promoted replica can lack a key that was granted.",
 	},

@@ -22,6 +22,8 @@ var releaseRepairs = []Repair{
 				"such as a sequential node with a random prefix."),
 			on(inScript, "Let the script delete the key only if it still has the token of this hold, and make a new "+
 				"random token for each acquire."),
+			given(sawOtherValue, "The release has read the other hold's value, and deletes the key all the same. Delete it "+
+				"only if it has your own token, and compare and delete in one script."),
 			on(readFirst|uniqueTokens, "Compare the token and delete the key in one script, and not in two requests."),
 			on(uniqueTokens, "Release with one script that deletes the key only if it still has your token, as a "+
 				"library's own method does."),
@@ -134,6 +136,10 @@ var releaseRepairs = []Repair{
 		"stuck/leaked/release stuck/leaked/permit",
 		[]step{
 			on(otherToken, matchTheToken),
+			on(sentNothing, "The release returns success without having sent a request. Send it on every path, and wait "+
+				"for its reply."),
+			given(releaseOnlyRead, "The release only reads the [key]. Look for an error, an early return or a wrong "+
+				"comparison after that read."),
 			on(requestFailed, "Repeat a release whose request fails, or return its error."),
 			otherwise(undoTheAcquire),
 		},

@@ -29,6 +29,7 @@ var waitRepairs = []Repair{
 		[]step{
 			on(onZooKeeper, "Wait in a loop: look again after each event, and at once if the node to watch is already "+
 				"gone."),
+			given(polls, "Keep trying in a loop, with pauses of at most the lease, also after an error."),
 			otherwise("Wait in a loop: try again once the subscription is set, after each notification, and after a " +
 				"timeout of at most the key's TTL."),
 		},
@@ -40,6 +41,7 @@ var waitRepairs = []Repair{
 			on(waitEnded, resetTheFlags),
 			on(requestFailed, resetTheFlags+" "+limitTheWait),
 			otherwise(resetTheFlags),
+			given(silentAfterFault, "If it is a connection that has failed, make the client connect again.").besides(),
 		},
 		"A flag or a mutex that an error leaves set keeps every later call from reaching the server.",
 	},

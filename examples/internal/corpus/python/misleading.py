@@ -92,3 +92,15 @@ class LateStart(Lock):
         if not self.ready:
             raise ConnectionError("no server was found at the start")
         return super().attempt()
+
+
+class RepairsTTL(Lock):
+    """A refused caller writes the holder's value again if the key has no TTL, which is also true of a released one."""
+
+    def attempt(self) -> bool:
+        owner = self.db.get(self.m.key)
+        if owner is None:
+            return super().attempt()
+        if self.db.pttl(self.m.key) < 0:
+            self.db.set(self.m.key, owner, nx=True, px=int(self.lease * 1000))
+        return False
