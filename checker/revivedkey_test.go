@@ -56,7 +56,7 @@ func TestRevivedKey(t *testing.T) {
 		"the caller's own":  {func(e []history.Event) { e[revived].Value = "job c" }, false},
 		"a constant value":  {func(e []history.Event) { e[next].Value = "job a" }, false},
 		"a short TTL":       {func(e []history.Event) { e[revived].Effect.Keys[0].Expires = 400 * time.Millisecond }, false},
-		"a key aside":       {func(e []history.Event) { e[revived].Effect.Keys[0].Aside = true }, false},
+		"a key aside":       {func(e []history.Event) { e[revived].Aside = true }, false},
 		"replaced in time":  {func(e []history.Event) { e[next].Time = 500 * time.Millisecond }, false},
 		"the run ends soon": {func(e []history.Event) { e[revived].Effect.Keys[0].Expires = time.Minute }, false},
 	} {

@@ -42,6 +42,13 @@ func releaseOnlyRead(f cause.Facts) bool {
 		!slices.ContainsFunc(f.Requests(c.Request.Op), func(e *ledger.Entry) bool { return !e.OnlyReads() })
 }
 
+// releasedAfterFault is true if a fault can have caused an early release. A request that fails before it is sent leaves
+// no record.
+func releasedAfterFault(f cause.Facts) bool {
+	c := f.Find(cause.LetGo)
+	return c != nil && f.FaultBy(c.Request.Sent)
+}
+
 // neverAsked is true if a handle has failed from its first call on, and none of its calls has sent a request.
 func neverAsked(f cause.Facts) bool {
 	c := f.Find(cause.FailedAgain)

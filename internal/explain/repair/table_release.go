@@ -73,6 +73,8 @@ var releaseRepairs = []Repair{
 				fixes(cause.FailedRenewal),
 			on(beforeTheWork, "Move the release behind the work. It is sent before the work begins, as by a block, a "+
 				"helper or an async function that has already returned.").fixes(cause.EarlyRelease),
+			given(releasedAfterFault, "Release only after all the work has ended. Wait for the work, and do not let a "+
+				"failed renewal or another error release the lock while it runs.").fixes(cause.EarlyRelease),
 			otherwise("Release only after all the work has ended: await it, and join its threads first.").
 				fixes(cause.EarlyRelease),
 		},
