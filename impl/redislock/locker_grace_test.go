@@ -210,10 +210,12 @@ func TestImpatientCallsGetThroughTheGracePeriod(t *testing.T) {
 func TestRefusalByAHolderIsNoGracePeriod(t *testing.T) {
 	withGraceLink(t, func(t *testing.T, g *graceLink) {
 		locks, _ := g.warmProcess()
-		defer mustAcquire(t, locks, "job").Release(t.Context())
-		if _, err := locks.TryAcquire(t.Context(), "job"); !errors.Is(err, ErrTaken) || errors.Is(err, ErrGracePeriod) {
+		hold := mustAcquire(t, locks, "job")
+		_, err := locks.TryAcquire(t.Context(), "job")
+		if !errors.Is(err, ErrTaken) || errors.Is(err, ErrGracePeriod) {
 			t.Errorf("got %v", err)
 		}
+		succeed(t, hold.Release(t.Context()))
 	})
 }
 
