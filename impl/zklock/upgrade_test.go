@@ -23,7 +23,11 @@ import (
 func TestRollingUpgrade(t *testing.T) {
 	long.ForChange(t)
 	server := realserver.NewNetwork(t).ZooKeeper(2 * time.Second)
-	for _, commit := range []string{"09924f68", "821d2c2b", "ca5355ba"} {
+	commits := []string{"09924f68", "821d2c2b", "ca5355ba"}
+	if long.IsRelease() {
+		commits = append(commits, "51a622b8", "7f16eeb2")
+	}
+	for _, commit := range commits {
 		t.Run(commit, func(t *testing.T) { shareAName(t, server, released.Build(t, commit, "testdata/released/main.go")) })
 	}
 }
