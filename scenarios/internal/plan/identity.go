@@ -9,7 +9,7 @@ import (
 
 // Edition numbers the meaning of the enumerated cases. Users' records of passing cases are compared only within one
 // edition. Raise it when a case that an unchanged program passed can now fail, as after a change to its script or a
-// stricter check. A new role or disturbance needs no new edition.
+// stricter check. A new role or disturbance needs none, and nor does a new check whose defects have a new name.
 const Edition = 1
 
 // Identities has, for each of Cases, a name that survives edits of the program. It is zero for a case at a source line,
