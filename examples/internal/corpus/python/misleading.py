@@ -53,9 +53,17 @@ class StaleDeadline(Lock):
 
 
 class FreshDeadline(StaleDeadline):
+    """A pause can outdate even a new deadline, so the hold ends at the one that was stored."""
+
     def attempt(self) -> bool:
         self.token = self.new_token()
-        return super().attempt()
+        return super().attempt() and time.time() < float(self.token)
+
+    def lock(self, call: Call) -> bool:
+        acquired = super().lock(call)
+        if acquired:
+            call.until(float(self.token))
+        return acquired
 
 
 class WrongComparison(Lock):
