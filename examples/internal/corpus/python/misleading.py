@@ -7,6 +7,8 @@ import uuid
 from typing import TYPE_CHECKING
 
 import redis
+from redis.backoff import NoBackoff
+from redis.retry import Retry
 
 if TYPE_CHECKING:
     from picklock import Call, Machine
@@ -18,8 +20,11 @@ class Lock:
     lease = 1.0
 
     def __init__(self, m: Machine) -> None:
-        self.m, self.db = m, redis.Redis(m.host, m.port, socket_timeout=1, socket_connect_timeout=1)
+        self.m, self.db = m, self.client(m)
         self.token = ""
+
+    def client(self, m: Machine) -> redis.Redis:
+        return redis.Redis(m.host, m.port, socket_timeout=1, socket_connect_timeout=1)
 
     def attempt(self) -> bool:
         return bool(self.db.set(self.m.key, self.token, nx=True, px=int(self.lease * 1000)))
@@ -100,6 +105,13 @@ class LateStart(Lock):
         if not self.ready:
             raise ConnectionError("no server was found at the start")
         return super().attempt()
+
+
+class LateStartWithoutRetries(LateStart):
+    """Needs only a short outage, whatever the default retries of this release of redis-py."""
+
+    def client(self, m: Machine) -> redis.Redis:
+        return redis.Redis(m.host, m.port, socket_timeout=1, socket_connect_timeout=1, retry=Retry(NoBackoff(), 0))
 
 
 class RepairsTTL(Lock):
