@@ -17,6 +17,7 @@ import (
 //go:linkname libraryRandom math/rand.machineRandom
 //go:linkname libraryRandomV2 math/rand/v2.machineRandom
 //go:linkname libraryRandomBytes crypto/internal/sysrand.machineRandom
+//go:linkname libraryRandomDevice os.machineRandom
 //go:linkname librarySeededOutside math/rand.seededOutside
 //go:linkname librarySharedRandom math/rand.sharedRandom
 //go:linkname libraryOnMachine sync.onMachine
@@ -28,6 +29,7 @@ var (
 	libraryRandom        = machineRandom
 	libraryRandomV2      = machineRandom
 	libraryRandomBytes   = machineRandom
+	libraryRandomDevice  = machineRandom
 	librarySeededOutside = isOutside
 	librarySharedRandom  = sharedRandom
 	libraryOnMachine     = isOnMachine

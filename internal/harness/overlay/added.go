@@ -16,6 +16,23 @@ func Read(b []byte) {
 	}
 }
 `,
+	"os/machine_random.go": "package os\n" + random + `
+// Read gives a machine its seeded bytes in place of those of a random device. The real read decides the error.
+func (f *File) Read(b []byte) (n int, err error) {
+	n, err = f.trueRead(b)
+	if n == 0 || f.name != "/dev/urandom" && f.name != "/dev/random" {
+		return n, err
+	}
+	for i := range n {
+		number, ok := machineRandom64()
+		if !ok {
+			break
+		}
+		b[i] = byte(number)
+	}
+	return n, err
+}
+`,
 	"math/rand/v2/machine.go": "package rand\n" + random + generator,
 	// Bytes that one Read leaves over are for the next one, which may be that of another run.
 	"math/rand/machine.go": "package rand\n" + random + generator + `

@@ -55,6 +55,7 @@ var changes = map[string][]change{
 		{name: "Resolver.LookupHost", was: "func(ctx context.Context, host string) (addrs []string, err error)"},
 		{name: "Resolver.lookupIPAddr", was: "func(ctx context.Context, network, host string) ([]IPAddr, error)"},
 	},
+	"os/file.go":          {{name: "File.Read", was: "func(b []byte) (n int, err error)"}},
 	"runtime/rand.go":     {{name: "cheaprandn", was: "func(n uint32) uint32"}},
 	"runtime/runtime2.go": {{name: "waitReason.isIdleInSynctest", was: "func() bool"}},
 	"runtime/time.go": {

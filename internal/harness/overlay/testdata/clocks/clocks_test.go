@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand"
 	randv2 "math/rand/v2"
+	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -250,12 +251,26 @@ func TestCrashEndsTheContextFirst(t *testing.T) {
 	}
 }
 
+// readDevice returns zeros on a system without the device.
+func readDevice(t *testing.T, name string) (bytes [8]byte) {
+	device, err := os.Open(name)
+	if err != nil {
+		return bytes
+	}
+	defer device.Close()
+	if n, err := device.Read(bytes[:]); n != len(bytes) || bytes == [8]byte{} {
+		t.Errorf("%s gave %x: %v", name, bytes[:n], err)
+	}
+	return bytes
+}
+
 func TestRandomNumbersRepeat(t *testing.T) {
 	draw := func() string {
 		var bytes, secret [5]byte
 		rand.Read(bytes[:])
 		_, _ = crypto.Read(secret[:])
-		return fmt.Sprint(rand.Int(), rand.Perm(5), bytes, randv2.Uint64(), randv2.N(time.Hour), secret, crypto.Text())
+		return fmt.Sprint(rand.Int(), rand.Perm(5), bytes, randv2.Uint64(), randv2.N(time.Hour), secret, crypto.Text(),
+			readDevice(t, "/dev/urandom"), readDevice(t, "/dev/random"))
 	}
 	seen := map[string]string{}
 	for range 3 {
