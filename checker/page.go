@@ -15,8 +15,8 @@ import (
 )
 
 // WritePage writes Porcupine's interactive page of the first answer of a lock that fits no order, as HTML: who called
-// what before it, which orders fit and where they end. It reports whether there is such an answer; the options are
-// those of Check.
+// what before it, which orders fit and where they end. It reports whether there is such an answer, and the search for
+// those orders has ended within its limit. The options are those of Check.
 func WritePage(w io.Writer, tl *Timeline, options Options, lock string) (written bool, err error) {
 	log := tl.locks[tl.byKey[lock]]
 	if tl.observedOnly() {
@@ -29,8 +29,11 @@ func WritePage(w io.Writer, tl *Timeline, options Options, lock string) (written
 	if window == nil || log.key != lock {
 		return false, nil
 	}
-	model, _ := window.Model(-1)
+	model, exhausted := window.Model(linearizability.MaxSteps)
 	_, info := porcupine.CheckOperationsVerbose(model, window.Operations(), 0)
+	if exhausted() { // a page of an unfinished search would blame the wrong call
+		return false, nil
+	}
 	model.DescribeOperation = func(input, _ any) string { return tl.describe(input.(*linearizability.Step)) }
 	model.DescribeState = func(state any) string {
 		if s := state.(linearizability.State); s.Owner != linearizability.Nobody {
