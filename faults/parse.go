@@ -149,11 +149,19 @@ func (p *parser) want(words ...string) {
 	}
 }
 
+// synonyms has other words for some kinds, such as the names of their columns in the table of compare.
+var synonyms = map[string]Kind{
+	"partition": Cut, "isolate": Cut, "outage": Down, "server-outage": Down, "freeze": Pause, "kill": Crash,
+}
+
 // reject fails at the current word and tells what could have stood here: all that was tried, and what, unless that is
 // empty.
 func (p *parser) reject(what string) {
 	found := p.token()
 	meant := near.Names(strings.ToLower(found.text), p.tried)
+	if verb := synonyms[strings.ToLower(found.text)]; slices.Contains(p.tried, verb.row().Name) {
+		p.fail(found, fmt.Sprintf("%q is written %q (usage: %s)", found.written, verb, verb.Syntax()))
+	}
 	choices := make([]string, 0, len(p.tried)+1)
 	for _, word := range p.tried {
 		choices = append(choices, fmt.Sprintf("%q", word))
