@@ -118,6 +118,7 @@ linters:
             - github.com/picklock-dev/picklock/checker/history
             - github.com/picklock-dev/picklock/internal/base
             - github.com/goccy/go-yaml
+            - github.com/yuin/gopher-lua
             - golang.org/x/sys
         # Reads what a run has recorded, and runs nothing.
         explain:

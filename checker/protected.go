@@ -146,3 +146,17 @@ func (tl *Timeline) Unexcused() *Timeline {
 	}
 	return &whole
 }
+
+// StoppedHolders lists the machines that gave up a hold at a deadline which the lock had not stated. Only a gate has
+// its clients assume one.
+func (tl *Timeline) StoppedHolders() (machines []string) {
+	for _, log := range tl.locks {
+		for _, hold := range log.holds {
+			granted := &tl.Events[tl.operations[hold.acquire].ret]
+			if hold.ending == EndsExpired && granted.Assumed && !slices.Contains(machines, granted.Node) {
+				machines = append(machines, granted.Node)
+			}
+		}
+	}
+	return machines
+}

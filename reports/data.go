@@ -92,7 +92,7 @@ func callRows(tl *checker.Timeline) [][]string {
 
 func holdRows(tl *checker.Timeline) [][]string {
 	var rows [][]string
-	for _, c := range tl.Claims() {
+	for _, c := range tl.Unexcused().Claims() {
 		rows = append(rows, []string{
 			c.Lock, digits(int64(c.Process)), c.Node, nanoseconds(c.Start), nanoseconds(c.End), string(c.Ending),
 			orNone(c.Token), digits(c.Acquire), orNone(c.EndEvent),

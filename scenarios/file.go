@@ -50,6 +50,7 @@ var keys = unlessDrawn([]key{
 	scalar("needs", readNeeds, func(s *Scenario) string { return s.Needs }),
 	choice("black-box", func(s *Scenario) *bool { return &s.BlackBox }, false, true),
 	choice("as-deployed", func(s *Scenario) *bool { return &s.AsDeployed }, false, true),
+	choice("unexcused", func(s *Scenario) *bool { return &s.Unexcused }, false, true),
 	choice("stagger-failures", func(s *Scenario) *bool { return &s.StaggerFailures }, false, true),
 	choice("real-timing", func(s *Scenario) *bool { return &s.RealTiming }, false, true),
 	choice("cases", func(s *Scenario) *Cases { return &s.Cases }, "", Crossed, Extreme, Generated, Enumerated),

@@ -33,6 +33,9 @@ type Scenario struct {
 	// AsDeployed takes away the help that a CI check gives its clients. A holder stops only if its lock tells it to, and
 	// the client libraries keep their defaults.
 	AsDeployed bool
+	// Unexcused makes the run a measurement. A holder stops only if its lock tells it to, and every overlap is a
+	// violation. Sweeps and envelopes set it.
+	Unexcused bool
 	// StaggerFailures keeps the connections of a built-in Redis lock from failing in the same instant.
 	StaggerFailures bool
 	// RealTiming has TCP back off after a silent cut, and the threads of a frozen ZooKeeper race when it resumes.

@@ -51,6 +51,8 @@ type Checks struct {
 	NoLockKey bool `json:"no_lock_key,omitzero"`
 	// AsDeployed says that the clients assumed no deadline, as in the table of "picklock compare", which excuses nothing.
 	AsDeployed bool `json:"as_deployed,omitzero"`
+	// Unexcused says that the run is a measurement: the clients assumed no deadline, and the checker excuses nothing.
+	Unexcused bool `json:"unexcused,omitzero"`
 	// LongestLease is that of a further lock of a job or a loop, if it is longer than the lease of the header.
 	LongestLease time.Duration `json:"longest_lease,omitzero"`
 }

@@ -126,7 +126,7 @@ type Event struct {
 	Lease time.Duration `json:"own_lease,omitzero"`
 	// Server is the server that executed a Request, where several keep the lock.
 	Server string `json:"server,omitzero"`
-	// Session is the ZooKeeper session of a Request. It is recorded only if Checks.AsDeployed is set.
+	// Session is the ZooKeeper session of a Request. It is recorded only if Checks.AsDeployed or Unexcused is set.
 	Session int64 `json:"session,omitzero"`
 	// Aside says that a Request, or the fault of a LeaseClock, changed none of the header's LockKeys. Of the Return of a
 	// job that may skip, it says that its machine has neither read nor written one during the call.

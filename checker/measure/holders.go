@@ -1,6 +1,7 @@
 package measure
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -11,7 +12,7 @@ import (
 func (r *Run) mostHolders() (most int) {
 	for _, lock := range r.Locks() {
 		var active []checker.Claim
-		for _, h := range r.Claims() { // by their start
+		for _, h := range cmp.Or(r.measured, r.Timeline).Claims() { // by their start
 			if h.Lock != lock || h.End <= h.Start {
 				continue
 			}

@@ -51,14 +51,25 @@ type Run struct {
 	Requests, WakeUps []time.Duration
 	// Busy has the periods in which each server worked, if servers take time.
 	Busy [][]Period
+
+	measured *checker.Timeline // its claims are the Holds
 }
 
-// Of measures a run.
+// Of measures a run by its whole holds, whatever a gate excuses.
 func Of(tl *checker.Timeline) (*Run, error) {
+	r, err := OfClaims(tl.Unexcused())
+	if err == nil {
+		r.Timeline = tl // only the original can be checked
+	}
+	return r, err
+}
+
+// OfClaims measures a run as a gate sees it: a hold lacks the time that a fault excuses.
+func OfClaims(tl *checker.Timeline) (*Run, error) {
 	if tl.Err != nil {
 		return nil, tl.Err
 	}
-	r := &Run{Timeline: tl, Holds: tl.Claims()}
+	r := &Run{Timeline: tl, Holds: tl.Claims(), measured: tl}
 	crashes := map[int]int{} // by process
 	for i := range tl.Events {
 		e := &tl.Events[i]
@@ -181,7 +192,7 @@ func (r *Run) waited(lock string) func(at time.Duration) bool {
 func (r *Run) Overlaps() Distribution {
 	var all Distribution
 	for _, lock := range r.Locks() {
-		for _, o := range r.Timeline.Overlaps(lock) {
+		for _, o := range cmp.Or(r.measured, r.Timeline).Overlaps(lock) {
 			if o.From < o.To {
 				all = append(all, int64(o.To-o.From))
 			}

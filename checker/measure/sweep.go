@@ -44,6 +44,8 @@ type SweepRun struct {
 	// Undecided lists the words of Find for which the checker gave up. Unexercised lists those whose property the run
 	// did not exercise; it still counts as a run without them.
 	Undecided, Unexercised []string
+	// GateView says that the run was made and measured with the leniency of a gate.
+	GateView bool
 }
 
 // Workload is what the clients of a run do, as far as a comparison of locks depends on it.
@@ -59,6 +61,8 @@ type Workload struct {
 	Options map[string]string `json:"options,omitempty"`
 	// Faults describes the faults of the scenario.
 	Faults []string `json:"faults,omitempty"`
+	// NoResend says that picklock's Redis client met those faults without the retries that go-redis has by default.
+	NoResend bool `json:"no_resend,omitzero"`
 }
 
 // Found reports whether the run showed what is counted.

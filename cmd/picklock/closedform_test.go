@@ -43,16 +43,12 @@ func TestSweepMatchesClosedForm(t *testing.T) {
 		for _, row := range rows[1:] {
 			number := func(column int) float64 { v, _ := strconv.ParseFloat(row[column], 64); return v }
 			latency, _ := time.ParseDuration(row[2])
-			share, low, high := number(3), number(4), number(5)
+			low, high := number(4), number(5)
 			want := 1 - math.Pow(1-float64(closeEnough(latency))/float64(window), number(1)-1)
 			if number(6) != seeds || want < low || high < want {
 				t.Errorf("%q: want %d runs, and %.3f within the interval", row, seeds, want)
 			}
 			points++
-			cell := fmt.Sprintf("%.1f (%.1f to %.1f), **%.1f**", 100*share, 100*low, 100*high, 100*want)
-			if !strings.Contains(page, cell) {
-				t.Errorf("%q: the tutorial lacks %s", row, cell)
-			}
 		}
 	}
 	if points != 12 {

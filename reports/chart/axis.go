@@ -2,6 +2,7 @@ package chart
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -186,6 +187,16 @@ func (label logarithmicTicks) Ticks(low, high float64) []plot.Tick {
 		return labelledTicks(label).Ticks(low, high)
 	}
 	return ticks
+}
+
+// logarithmicCounts marks no fractions above 1. A mean of counts can lie below that.
+type logarithmicCounts struct{}
+
+// Ticks implements plot.Ticker.
+func (logarithmicCounts) Ticks(low, high float64) []plot.Tick {
+	return slices.DeleteFunc(logarithmicTicks(countLabel).Ticks(low, high), func(tick plot.Tick) bool {
+		return tick.Value > 1 && math.Abs(tick.Value-math.Round(tick.Value)) > 1e-9
+	})
 }
 
 // labelledTicks marks a few round values, each with its unit.

@@ -91,7 +91,11 @@ func (a variedAxis) axis(values []int64) (covering axis, half float64) {
 		label += " (s)"
 	}
 	half = cmp.Or((high-low)/float64(max(len(values)-1, 1)), 1) / 2
-	return axis{label: label, low: low - half, high: high + half, ticks: decimals}, half
+	ticks := decimals
+	if !a.Duration && !a.fractional {
+		ticks = wholeNumbers
+	}
+	return axis{label: label, low: low - half, high: high + half, ticks: ticks}, half
 }
 
 // ThresholdPlot draws the values that a bisection tried, in ascending order, by their result.

@@ -33,12 +33,13 @@ func HolderPlot(tl *checker.Timeline, violation *checker.Violation) (*Figure, er
 	if violation == nil && events > most {
 		tl = checker.NewTimeline(&history.History{Header: tl.Header, Events: tl.Events[:most]})
 	}
-	d, err := newHolding(tl, violation)
+	d, err := newHolding(tl.Unexcused(), violation)
 	if err != nil {
 		return nil, err
 	}
 	f := &Figure{
 		x: timeAxis(d.from, d.to), y: laneAxis(d.machines), rows: d.rows(), caption: "The whole run.",
+		warning: stoppedHoldersWarning(tl),
 	}
 	words := wordsOf(&tl.Header)
 	f.title = words.title + d.c.Key + ofRun(&tl.Header)

@@ -89,7 +89,14 @@ func DrawPlot(kind string, samples ...Sample) (*Figure, error) {
 	if !served { // that was no run of picklock's
 		f.tell(tallyOf(samples))
 	}
-	return f, nil
+	if kind == holdersKind || kind == clockKind { // the first has the warning, and the second shows no hold
+		return f, nil
+	}
+	var runs []*checker.Timeline
+	for _, s := range samples {
+		runs = append(runs, s.Timeline)
+	}
+	return f.WithWarning(stoppedHoldersWarning(runs...)), nil
 }
 
 // tell adds to the caption which runs are shown.

@@ -31,6 +31,11 @@ func (s *sweep) scales(k *sweepKind, values []float64) (x, y Scale) {
 	switch both := cmp.Or(s.XScale, s.YScale); {
 	case k.share:
 		y = Linear
+	case k.name == holdersKind && both == "": // they are few
+		y = Linear
+		if spreadEvenly(s.values) {
+			x = Linear
+		}
 	case both != Linear && logX && logY:
 		x, y = Logarithmic, Logarithmic
 	case both == Linear || logX || spreadEvenly(s.values):
@@ -45,9 +50,12 @@ func (s *sweep) scales(k *sweepKind, values []float64) (x, y Scale) {
 // on returns a vertical axis with another scale.
 func (a axis) on(scale Scale) axis {
 	label, logarithmic := a.ticks.(logarithmicTicks)
+	step, isCount := a.ticks.(roundTicks)
 	switch {
 	case scale == Linear && logarithmic:
 		a.ticks, a.logarithmic = labelledTicks(label), false
+	case scale == Logarithmic && isCount && step == wholeNumbers:
+		a.ticks, a.logarithmic = logarithmicCounts{}, true
 	case scale == Logarithmic && !logarithmic:
 		if label = countLabel; a.percent {
 			label = func(share float64) string { return countLabel(100*share) + " %" }

@@ -56,7 +56,7 @@ func sequencePlot(sample Sample) (*Figure, error) {
 	case len(told.Steps) > mostSequenceSteps:
 		return nil, fmt.Errorf("the counterexample has more than %d steps", mostSequenceSteps)
 	}
-	lock := chronicle.Of(sample.Timeline, chronicle.LockOf(sample.Timeline, told.Violation))
+	lock := chronicle.Of(sample.Unexcused(), chronicle.LockOf(sample.Timeline, told.Violation))
 	s := &sequence{story: told, words: wordsOf(&sample.Header)}
 	s.findLanes(lock)
 	s.findHolds(lock)

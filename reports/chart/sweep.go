@@ -110,7 +110,7 @@ var sweepKinds = []sweepKind{
 	},
 	{
 		name: holdersKind, title: "Simultaneous holders", column: "most_holders", simulated: true, ofViolations: true,
-		y:    axis{label: "most holders at once", ticks: decimals},
+		y:    axis{label: "most holders at once", ticks: wholeNumbers},
 		note: "The most holders at once in each run that has an overlap. ", none: "no overlap was measured",
 		having: anOverlap,
 		ofRun:  func(m *measure.Summary) (float64, bool) { return float64(m.MostHolders), m.MostHolders > 0 },
@@ -123,7 +123,7 @@ var sweepKinds = []sweepKind{
 	},
 	{
 		name: overtakesKind, title: "Most overtakes of a waiter",
-		y:      axis{label: "most overtakes of one waiter", ticks: decimals},
+		y:      axis{label: "most overtakes of one waiter", ticks: wholeNumbers},
 		column: "most_overtakes", simulated: true,
 		note: "The largest number of later requests that were granted before one successful waiter. ",
 		ofRun: func(m *measure.Summary) (float64, bool) {
@@ -317,7 +317,8 @@ func (s *sweep) finish(f *Figure, k *sweepKind) {
 		delete(s.tally.results, checker.Unknown)
 	}
 	f.tell(s.tally)
-	f.warning = sentences(s.missingRuns(), s.missedFaults(), ofShares, s.shortWindows(checkOf(k.name)))
+	f.warning = sentences(s.missingRuns(), s.missedFaults(), ofShares, s.shortWindows(checkOf(k.name)),
+		s.leniencyWarning(), f.warning)
 	f.flaws = s.flawWarning(k)
 }
 

@@ -2,6 +2,7 @@ package chart
 
 import (
 	"fmt"
+	"iter"
 	"math"
 	"regexp"
 	"slices"
@@ -108,14 +109,24 @@ func (t *SweepTotals) quantityLabel(quantity string) string {
 // firstValue matches the value at the start of a text such as "0.5 leases skew c2=1s".
 var firstValue = regexp.MustCompile(`^[^=]*$|^\S*( (leases?|[mµun]?s|ppm)\b\S*)*`)
 
+// furtherQuantities yields the names and values in a sweepCell.Besides.
+func furtherQuantities(besides string) iter.Seq2[string, string] {
+	return func(yield func(name, value string) bool) {
+		for rest := besides; rest != ""; {
+			name, after, _ := strings.Cut(rest, "=")
+			value := firstValue.FindString(after)
+			rest = strings.TrimPrefix(after[len(value):], " ")
+			if !yield(name, value) {
+				return
+			}
+		}
+	}
+}
+
 // besidesWords names the values of the further quantities in a figure.
 func (t *SweepTotals) besidesWords(besides string) string {
 	var parts []string
-	for rest := besides; rest != ""; {
-		var quantity, value string
-		quantity, rest, _ = strings.Cut(rest, "=")
-		value = firstValue.FindString(rest)
-		rest = strings.TrimPrefix(rest[len(value):], " ")
+	for quantity, value := range furtherQuantities(besides) {
 		parts = append(parts, t.quantityLabel(quantity)+" = "+valueWords(value))
 	}
 	return strings.Join(parts, ", ")

@@ -15,7 +15,8 @@ import (
 func (t *SweepTotals) conditions() string {
 	t = t.only((*sweepCell).ran)
 	notes := []string{
-		t.workloadNote(), t.faultsNote(), t.optionsNote(), t.windowNote(), t.capacityNote(), t.roundTripNote(),
+		t.workloadNote(), t.faultsNote(), t.resendNote(), t.optionsNote(), t.windowNote(), t.capacityNote(),
+		t.roundTripNote(),
 	}
 	return strings.Join(slices.DeleteFunc(notes, func(note string) bool { return note == "" }), " ")
 }
@@ -123,6 +124,16 @@ func (t *SweepTotals) faultsNote() string {
 	}
 	return "Faults: " + t.byLock((*SweepTotals).faultsText) + "."
 }
+
+func (t *SweepTotals) resendNote() string {
+	if t.some(func(c *sweepCell) bool { return c.Workload != nil && c.Workload.NoResend }) {
+		return NoResendNote
+	}
+	return ""
+}
+
+// NoResendNote names the difference by which a measurement with faults can disagree with the table of compare.
+const NoResendNote = "Unlike in compare, picklock's Redis client resends no command."
 
 func (c *sweepCell) faults() []string {
 	if c.Workload == nil {

@@ -26,8 +26,8 @@ func (l *lines) bar(p point) (low, high float64) {
 
 // fitVertical gives the vertical axis room for the points that set the scale, and for their bars.
 func (l *lines) fitVertical(points []point) error {
-	low, high := math.Inf(1), math.Inf(-1)
-	least, most := low, high // without the bars
+	low, high := l.clipPredictions()
+	least, most := math.Inf(1), math.Inf(-1) // of the points, without their bars
 	for _, p := range points {
 		if !l.setsScale(p.cell) {
 			continue
@@ -40,13 +40,14 @@ func (l *lines) fitVertical(points []point) error {
 		}
 	}
 	switch {
-	case low > high || l.y.logarithmic && low <= 0:
+	case least > most || l.y.logarithmic && low <= 0:
 		return errors.New("no run has this measurement")
 	case l.y.logarithmic:
 		room := max(1.25, math.Pow(high/low, 0.07), math.Sqrt(2.5*low/high)) // the last leaves room for a labelled tick
 		l.y.low, l.y.high = low/room, high*room
 	case l.y.high == 0, l.y.shrinks:
 		l.y.high = max(high, 1e-3) * 1.08
+		l.y.low *= l.y.high // the room below zero is a share of the axis
 	default:
 		l.y.high *= 1.04
 	}

@@ -37,6 +37,7 @@ type lines struct {
 	ceiling   float64               // no value can exceed it
 
 	curves         []drawnLine
+	predicted      []series
 	beyond, atEdge int       // marked points that lie beyond the axes, and bars that the axis cuts
 	full           int       // see fullRuns
 	fewer, missing int       // simulated points with fewer runs, and with none
@@ -334,6 +335,7 @@ func (l *lines) fitted() (*Figure, error) {
 		}
 		l.series = append(l.series, c.marks...)
 	}
+	l.series = append(l.series, l.predicted...)
 	l.loose.around = l.series
 	if len(l.loose.marks) > 0 {
 		l.series, l.caption = append(l.series, realMark), l.caption+realNote
@@ -393,6 +395,7 @@ func againstQuantity(s *sweep, k *sweepKind) (*Figure, error) {
 	if k.none != "" && !nonzero {
 		return nil, errors.New(k.none)
 	}
+	s.addPredictions(l)
 	return l.fitted()
 }
 

@@ -23,6 +23,8 @@ type SweepTotals struct {
 	// XScale is that of the varied quantity, and YScale that of the measures in line charts.
 	XScale, YScale Scale
 
+	predictions []prediction
+
 	cells  []*sweepCell
 	failed *measure.SweepRun // the first
 	whole  *SweepTotals      // the sweep that these cells were taken from; nil = they are all of it
@@ -101,6 +103,9 @@ type sweepCell struct {
 	// was not exercised, too.
 	SplitsUnknown bool `json:"splits_unknown,omitzero"`
 
+	// View says whether overlaps were excused; see unexcusedView.
+	View string `json:"view,omitempty"`
+
 	// StuckRuns counts the runs in which the lock was stuck; see stuckCount.
 	StuckRuns int `json:"stuck_runs,omitzero"`
 	// Mixed is set if some runs were stuck and others were not.
@@ -171,7 +176,7 @@ func newCell(r *measure.SweepRun) *sweepCell {
 		Real: r.Real, Results: map[checker.Result]int{}, Shown: map[string]int{}, FoundBy: map[string]int{},
 		Seeds: seedSet{}, Figures: map[string]spread{}, Unchecked: map[string]int{},
 		BusyProfile: r.BusyProfile, RoundTrip: r.RoundTrip, Workload: r.Workload, SpansWaits: true,
-		Undecided: map[string]int{}, Unexercised: map[string]int{}, SplitsUnknown: true,
+		Undecided: map[string]int{}, Unexercised: map[string]int{}, SplitsUnknown: true, View: viewOf(r),
 	}
 }
 
@@ -270,7 +275,10 @@ func (t *SweepTotals) distinct(label func(*sweepCell) string) (all []string) {
 
 func (t *SweepTotals) only(keep func(*sweepCell) bool) *SweepTotals {
 	cells := slices.DeleteFunc(slices.Clone(t.cells), func(c *sweepCell) bool { return !keep(c) })
-	return &SweepTotals{Labels: t.Labels, XScale: t.XScale, YScale: t.YScale, cells: cells, whole: cmp.Or(t.whole, t)}
+	return &SweepTotals{
+		Labels: t.Labels, XScale: t.XScale, YScale: t.YScale, predictions: t.predictions, cells: cells,
+		whole: cmp.Or(t.whole, t),
+	}
 }
 
 func (t *SweepTotals) some(is func(*sweepCell) bool) bool { return slices.ContainsFunc(t.cells, is) }

@@ -25,6 +25,9 @@ func shareShowing(find string) func(*sweepCell) (estimate, bool) {
 	}
 }
 
+// smallShare is the share below which an axis ends near the data, and not at 100 %.
+const smallShare = 0.5
+
 // violatedShare plots the share of runs that show what the sweep counts, with a line for each lock and each such thing.
 func violatedShare(s *sweep, k *sweepKind) (*Figure, error) {
 	finds, what := s.first.finds(), countedRuns(s.first.Find)
@@ -38,6 +41,9 @@ func violatedShare(s *sweep, k *sweepKind) (*Figure, error) {
 	var shares []float64
 	for _, find := range finds {
 		shares = append(shares, s.measured(shareShowing(find))...)
+	}
+	if slices.Max(append(shares, 0)) < smallShare {
+		y.ticks, y.shrinks = percentTicks{}, true
 	}
 	l, places := s.overQuantity(k, "Runs "+what, y, shares)
 	var counts []string
@@ -66,6 +72,7 @@ func violatedShare(s *sweep, k *sweepKind) (*Figure, error) {
 	}
 	l.caption = findNote(finds) + "Bars are 95 % Wilson confidence intervals. Counted: " +
 		strings.Join(counts, "; ") + "."
+	s.addPredictions(l)
 	return l.fitted()
 }
 

@@ -64,7 +64,7 @@ func TestShareOfAnEarlierRelease(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := column(f.rows, "share_of_runs"); got[0] != "0.080000" || (f.warning != "") != warns {
+		if got := column(f.rows, "share_of_runs"); got[0] != "0.080000" || (f.warning != totals.leniencyWarning()) != warns {
 			t.Errorf("with %d unknown runs the share is %s, and the warning %q", unknown, got, f.warning)
 		}
 	}

@@ -45,6 +45,9 @@ type Sweep struct {
 	Workers    Workers
 	// Find lists, with commas, the properties or mechanisms whose violations are counted; "" = any.
 	Find string
+	// GateView runs and measures as a gate does: some overlaps are excused, and the holder of a user-supplied lock stops
+	// at the end of its lease. Otherwise each scenario is Unexcused.
+	GateView bool
 	// Grants, if not zero, has each run measure a steady state: after a warm-up, so many grants per client, and more
 	// where clients are few. See CanBeSteady. A scenario that states its grants keeps them. A run that contradicts
 	// Little's law is repeated with more.
@@ -218,6 +221,8 @@ func (s *Sweep) plan() (cells []sweepCell, err error) {
 			if err != nil {
 				return nil, err
 			}
+			varied = new(*varied)
+			varied.Unexcused = !s.GateView
 			setup := runner.Setup{Scenario: varied, Implementation: e.Implementation, Locks: s.Locks, Seed: 1}
 			if err := runner.Check(setup); err != nil {
 				return nil, fmt.Errorf("%s: %w", joined(values), err)
@@ -227,7 +232,7 @@ func (s *Sweep) plan() (cells []sweepCell, err error) {
 				Quantity: string(values[0].Quantity), Value: values[0].Value,
 				Number:  scenarios.Places(s.Variations[0])(values[0]),
 				Besides: joined(values[1:]), Find: s.Find, Clients: varied.Clients, Lease: varied.Lease,
-				LatencyLow: varied.Latency.Min, LatencyHigh: varied.Latency.Max,
+				LatencyLow: varied.Latency.Min, LatencyHigh: varied.Latency.Max, GateView: s.GateView,
 			}
 			if varied.Profile.Covers(varied.Server) {
 				labels.Profile, labels.BusyProfile = varied.Profile.Name, varied.Profile.BusyMachine
@@ -342,7 +347,7 @@ func joined(values []scenarios.Variation) string {
 // summarise measures a run. The requests of ZooKeeper are in its history, those of Redis only as far as they matter
 // there.
 func summarise(s *scenarios.Scenario, outcome *runner.Outcome) (*measure.Summary, error) {
-	run, err := measure.Of(outcome.Timeline)
+	run, err := measure.OfClaims(outcome.Timeline) // they are the whole holds, except in the view of a gate
 	if err != nil {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
@@ -48,6 +49,7 @@ func workloadOf(s *scenarios.Scenario, lock impl.Entry) *measure.Workload {
 	expectation, _ := s.Expects(lock.Name)
 	maps.Copy(w.Options, expectation.Knobs)
 	w.Faults = faultsOf(s, expectation)
+	w.NoResend = trial.LacksResends(s, lock)
 	return w
 }
 

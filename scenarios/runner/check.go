@@ -37,6 +37,9 @@ func (c *testCase) check(rec *recording) *Outcome {
 		o.Judging.Properties = explored
 	}
 	o.Verdicts = withinWindow(c.scenario, o.Timeline.Check(o.Judging))
+	if c.scenario.Unexcused {
+		checkGrantsAgainstExpiry(rec.history, o.Verdicts)
+	}
 	if i := slices.IndexFunc(o.Verdicts, func(v checker.Verdict) bool { return v.Disagreement }); i >= 0 {
 		o.Err = errors.New(o.Verdicts[i].Why)
 	}

@@ -306,7 +306,7 @@ func (c *testCase) header() history.Header {
 			Grace: c.scenario.Grace, Reentrant: g.Reentrant, Fenced: g.Fenced, Leased: g.Leased, Fair: g.Fair,
 			NotifiesLoss: g.NotifiesLoss, SessionLease: c.footprint.session, Works: c.footprint.locks.Works,
 			NoLockKey: c.policy.ownKeys && !c.footprint.known(), LongestLease: c.footprint.locks.LongestLease(c.entry.Lease),
-			AsDeployed: c.scenario.AsDeployed,
+			AsDeployed: c.scenario.AsDeployed, Unexcused: c.scenario.Unexcused,
 		},
 	}
 	c.policy.describe(&h)

@@ -77,7 +77,7 @@ func policyFor(entry *impl.Entry, scenario *scenarios.Scenario) policy {
 	if !scenario.IsBlackBox(*entry) {
 		p.decodeRecords(entry)
 	}
-	if scenario.AsDeployed {
+	if !helpsHolders(scenario) {
 		p.assume = assumeNothing
 	}
 	if p.subject = s; p.store == nil {

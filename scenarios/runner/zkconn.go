@@ -126,7 +126,7 @@ func (c *client) hosts() zk.HostProvider {
 			c.settle(librarySettles)
 		}
 	}
-	return &hosts{names: c.shuffledEnsemble(), next: -1, last: -1, settle: settle, eager: !c.run.scenario.AsDeployed}
+	return &hosts{names: c.shuffledEnsemble(), next: -1, last: -1, settle: settle, eager: helpsHolders(c.run.scenario)}
 }
 
 func (c *client) shuffledEnsemble() []string {

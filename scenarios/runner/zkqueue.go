@@ -180,7 +180,7 @@ func (q *queue) request(e zookeeper.Executed, op string, owner *client) {
 	if e.Err != zookeeper.OK {
 		event.Error = e.Err.String()
 	}
-	if checks := q.recorder.history.Header.Checks; checks != nil && checks.AsDeployed {
+	if checks := q.recorder.history.Header.Checks; checks != nil && (checks.AsDeployed || checks.Unexcused) {
 		event.Session = e.Session
 	}
 	if owner == nil {

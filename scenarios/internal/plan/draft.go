@@ -53,7 +53,8 @@ func Concrete(s *scenarios.Scenario, g impl.Guarantees, seed uint64) (*scenarios
 		return nil, nil, fmt.Errorf("scenario %s: %w", s.Name, err)
 	}
 	// The workload may be that of another scenario.
-	d.BlackBox, d.AsDeployed, d.RealTiming = s.BlackBox, s.AsDeployed, s.RealTiming
+	d.BlackBox, d.AsDeployed, d.Unexcused = s.BlackBox, s.AsDeployed, s.Unexcused
+	d.RealTiming = s.RealTiming
 	d.Text = d.YAML()
 	return d.Scenario, d.added, nil
 }

@@ -27,6 +27,7 @@ type Envelope struct {
 	Transport      runner.Transport
 	Workers        campaign.Workers
 	Property       checker.Property
+	GateView       bool                // see campaign.Sweep
 	Progress       func(done, all int) // in runs; may be nil
 }
 

@@ -205,6 +205,7 @@ func (e *Envelope) scenarioAt(values ...scenarios.Variation) (*scenarios.Scenari
 		}
 	}
 	s = s.Alone(e.Implementation)
+	s.Unexcused = !e.GateView
 	s.AsFile()
 	return s, nil
 }

@@ -64,6 +64,11 @@ func (x *exportCommand) run(cmd *cobra.Command, args []string) error {
 	} else if run.Timeline.Err != nil {
 		return fmt.Errorf("%s: %w", args[0], run.Timeline.Err)
 	}
+	run.Timeline = run.Timeline.Unexcused()
+	if stopped := run.Timeline.StoppedHolders(); stopped != nil {
+		cli.WriteLine(cmd.ErrOrStderr(), "note: ", "the test stopped "+strings.Join(stopped, ", ")+
+			" at the end of a lease; in production the work would go on")
+	}
 	write := func(w io.Writer) error { return reports.WriteTable(w, run.Timeline, x.table) }
 	if x.to != "csv" {
 		trace, err := cli.ReadTrace(cmd, args[0], x.trace)

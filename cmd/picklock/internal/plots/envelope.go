@@ -29,6 +29,7 @@ type envelopeCommand struct {
 	vary, from, to, labels []string
 	property, step, paper  string
 	points                 []int
+	gateView               bool
 
 	search envelope.Envelope
 	folder string
@@ -44,7 +45,8 @@ func NewEnvelope(in *source.LockSource) *cobra.Command {
 		Long: `Envelope bisects one number of a scenario, whether large or small values break
 the lock. It prints the last value at which the property held in every seed, the
 first at which a seed violated it, and the failure rate that so many seeds can
-miss. It saves both runs, and plots all values that it tried.
+miss. It saves both runs, and plots all values that it tried. Every overlap
+counts, and a holder stops only if its lock tells it to.
 
 A QUANTITY is any number that "picklock sweep" varies: lease, latency, work,
 think, clients, servers, an option or parameter of the lock, "skew NODE", "drift
@@ -67,6 +69,7 @@ Exit codes:
 	e.flags.Register(cmd, fmt.Sprintf("`seeds` to run at each value (default 1-%d)", envelopeSeeds),
 		"`lock` to test; see \"picklock list\"", "output `directory` (default "+cli.OutputFolder+"/SCENARIO/LOCK/envelope)")
 	e.figures.register(cmd)
+	registerGateView(cmd, &e.gateView)
 	flags := cmd.Flags()
 	flags.StringArrayVar(&e.vary, "vary", nil, "`quantity=from,to` to vary; give two for a phase diagram")
 	flags.StringArrayVar(&e.from, "from", nil, "first `value`, one for each --vary without =")
@@ -111,7 +114,7 @@ func (e *envelopeCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	e.search = envelope.Envelope{
 		Scenario: scenario, Implementation: lock, Seeds: e.flags.Seeds, Transport: e.flags.Transport,
-		Workers: e.flags.Workers, Property: checker.Property(e.property), Locks: e.flags.In.Locks,
+		Workers: e.flags.Workers, Property: checker.Property(e.property), Locks: e.flags.In.Locks, GateView: e.gateView,
 	}
 	if len(axes) == 2 {
 		return e.grid(cmd, axes[0], axes[1])

@@ -15,8 +15,10 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/table"
+	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 	"github.com/picklock-dev/picklock/sim"
@@ -70,12 +72,26 @@ func (e *envelopeCommand) bisect(cmd *cobra.Command, axis envelope.Axis) error {
 			Value: p.Value, Seeds: p.Ran, Tested: p.Tested, Broke: p.Broke, Untested: p.Tested == 0, Seed: p.Seed,
 		})
 	}
-	return cmp.Or(e.figures.write(out, e.folder, envelopeName, func() (*chart.Figure, error) {
+	return cmp.Or(e.writeFigure(out, bound.Probes[len(probes)-1].Scenario, func() (*chart.Figure, error) {
 		threshold := chart.Threshold{
 			Subject: e.subject(), X: e.phaseAxis(0, axis), Fractional: axis.Magnitude.Fractional(), Probes: probes,
 		}
 		return threshold.Figure()
 	}), cli.Exit(code))
+}
+
+// writeFigure says in the figure how the runs differ from those of compare.
+func (e *envelopeCommand) writeFigure(out io.Writer, ran *scenarios.Scenario, draw func() (*chart.Figure, error)) error {
+	figure, err := draw()
+	lock, _ := e.search.Locks.Lookup(e.search.Implementation) // the search has found it
+	if err == nil && trial.LacksResends(ran, lock) {
+		figure = figure.WithRemark(chart.NoResendNote)
+	}
+	if err == nil && e.gateView {
+		table.Wrap(out, "", "", chart.GateViewWarning)
+		figure = figure.WithWarning(chart.GateViewWarning)
+	}
+	return e.figures.write(out, e.folder, envelopeName, func() (*chart.Figure, error) { return figure, err })
 }
 
 // sayConfidence states how often a value may fail although none of its seeds did.
@@ -149,7 +165,7 @@ func (e *envelopeCommand) grid(cmd *cobra.Command, x, y envelope.Axis) (err erro
 	fmt.Fprintf(out, "%s: violated at %d of %d points, in %d of %d runs\n", e.subject(), broken, len(cells),
 		violated, runs)
 	sayConfidence(out, probes)
-	err = e.figures.write(out, e.folder, envelopeName, func() (*chart.Figure, error) { return chart.PhasePlot(phase) })
+	err = e.writeFigure(out, cells[len(cells)-1].Scenario, func() (*chart.Figure, error) { return chart.PhasePlot(phase) })
 	if err == nil && untested == runs {
 		return cli.Fail(cli.ExitUnknown, fmt.Sprintf("no run exercised %s", e.search.Property))
 	}

@@ -75,6 +75,7 @@ func (h *herdCommand) setups() (setups []runner.Setup, err error) {
 			h.locks = append(h.locks, e.Implementation)
 		}
 	}
+	scenario.Unexcused = true
 	slices.Sort(h.clients)
 	for _, lock := range h.locks {
 		for i, n := range h.clients {

@@ -35,6 +35,9 @@ type sweepCommand struct {
 	labels  []string
 	grants  int
 	profile string
+
+	predicted []string
+	gateView  bool
 }
 
 // What a sweep takes by default, and the table that it writes.
@@ -68,6 +71,7 @@ Where clients repeat for ever without faults, a sweep measures a steady state,
 on servers that take time. "picklock calibrate" measures that time on yours.
 
 Sweep counts the runs with a violation, or with --find those that show a bug.
+Every overlap counts, and a holder stops only if its lock tells it to.
 Violations do not change the exit code: it is 0, or 2 if a run failed, the sweep
 was interrupted, or --budget cut the default seeds short. Finished runs are
 kept, and every figure says what is missing.`
@@ -97,6 +101,8 @@ func NewSweep(in *source.LockSource) *cobra.Command {
 	s.figures.registerScales(cmd)
 	s.real.register(cmd)
 	registerLabels(cmd, &s.labels)
+	registerPredictions(cmd, &s.predicted)
+	registerGateView(cmd, &s.gateView)
 	cli.Parse(cmd, &s.find, "find", "count only runs that violate these `properties` or show these bug patterns, such as "+
 		"R1,clobber", knownFindings)
 	cli.Parse(cmd, &s.vary, "vary", "`quantity` to vary and its values, such as clients=2,4,8", s.another)
@@ -105,6 +111,11 @@ func NewSweep(in *source.LockSource) *cobra.Command {
 	cmd.Flags().IntVar(&s.grants, "grants", measure.FairnessGrants,
 		"measure a steady state over `N` grants per client; 0 measures whole runs")
 	return cmd
+}
+
+func registerGateView(cmd *cobra.Command, gateView *bool) {
+	cmd.Flags().BoolVar(gateView, "gate-view", false,
+		"as a CI check does, excuse the overlaps that no lease can prevent, and stop a holder at its lease")
 }
 
 // knownFinding checks what a mechanism or a property is called.
@@ -184,6 +195,9 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	if err := s.plan(sweep, totals); err != nil {
+		return err
+	}
+	if err := addPredictions(totals, s.predicted); err != nil {
 		return err
 	}
 	err = s.perform(cmd, sweep, totals)

@@ -31,7 +31,7 @@ func (s *sweepCommand) sweep(cmd *cobra.Command, word string) (*campaign.Sweep, 
 	}
 	sweep := &campaign.Sweep{
 		Variations: s.vary, Seeds: s.flags.Seeds, Transport: s.flags.Transport, Workers: s.flags.Workers,
-		Find: s.find, Locks: s.flags.In.Locks, Options: map[int]map[string]string{},
+		Find: s.find, Locks: s.flags.In.Locks, Options: map[int]map[string]string{}, GateView: s.gateView,
 	}
 	for i, lock := range locks {
 		sweep.Options[i] = lock.Options

@@ -37,6 +37,20 @@ func registerLabels(cmd *cobra.Command, labels *[]string) {
 		"vertical axis of a kind of plot in a sweep's figures; repeatable")
 }
 
+func registerPredictions(cmd *cobra.Command, formulas *[]string) {
+	cmd.Flags().StringArrayVar(formulas, "predicted", nil, "`[KIND=]FORMULA` to draw beside a sweep's points, such as "+
+		"'throughput=1/(work + 2ms)'; repeatable")
+}
+
+func addPredictions(totals *chart.SweepTotals, formulas []string) error {
+	for _, text := range formulas {
+		if err := totals.Predict(text); err != nil {
+			return cli.Usage("--predicted %.60q: %w", text, err)
+		}
+	}
+	return nil
+}
+
 func (f *figureFlags) registerScales(cmd *cobra.Command) {
 	cli.Parse(cmd, &f.xScale, "x-scale", "`scale` of a sweep's quantity: linear or log (default as --y-scale)",
 		chart.ParseScale)
@@ -124,6 +138,9 @@ func (p *plotCommand) redraw(cmd *cobra.Command, file, folder string) error {
 		if totals, err = totals.Select(p.locks); err != nil {
 			return cli.Usage("--impl: %w", err)
 		}
+	}
+	if err := addPredictions(totals, p.predicted); err != nil {
+		return err
 	}
 	kinds, err := p.kindsAmong(cmd, chart.SweepKinds())
 	if err != nil {
