@@ -75,6 +75,9 @@ func checkingParameters(entry impl.Entry) impl.Entry {
 			if !read {
 				problem = "the constructor does not read it; see docs/reference/plots.md#your-own-parameters"
 			}
+			if !read && name == string(scenarios.VaryLoss) {
+				problem = "the constructor does not read it; for packet loss, write percentages such as loss=0%,0.5%,5%"
+			}
 			if problem != "" {
 				return nil, fmt.Errorf("%s%s=%s: %s", declared.BadParameter, name, settings.Knobs[name], problem)
 			}

@@ -103,6 +103,8 @@ func TestDescribe(t *testing.T) {
 		{"loading redis for 2s at 1s", "redis", "redis", "answers LOADING for 2.000 s"},
 		{"noreplicas redis for 2s at 1s", "redis", "redis", "answers NOREPLICAS to writes for 2.000 s"},
 		{"misconf redis for 2s at 1s", "redis", "redis", "answers MISCONF to writes for 2.000 s"},
+		{"drop 0.5%", "", "network", "drops 0.5 % of the packets on all links"},
+		{"drop 5 % of c1>redis for 2s at 1s", "", "network", "drops 5 % of the packets from c1 to redis for 2.000 s"},
 		{"clusterdown redis for 2s at 1s", "redis", "redis", "answers CLUSTERDOWN for 2.000 s"},
 		{"oom redis for 2s at 1s", "redis", "redis", "answers OOM to writes for 2.000 s"},
 		{"busy redis for 2s at 1s", "redis", "redis", "answers BUSY for 2.000 s"},

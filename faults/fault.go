@@ -35,8 +35,10 @@ type Fault struct {
 	For   time.Duration // how long the fault stays, for the kinds that end by themselves
 	// Path is what is counted, added or removed on a server: a key or the path of a node. Of a Stall it is the
 	// source line; while it is empty, Count says which preemption point is meant.
-	Path  string
-	Count int64 // PresetCounter: the number that the counter shows; FailScript: the write that fails, from 1
+	Path string
+	// Count is the number that a PresetCounter shows, the write at which a FailScript fails, from 1, or the share of a
+	// Drop, in billionths of a percent.
+	Count int64
 
 	When When
 }
@@ -97,6 +99,8 @@ const (
 	Misconf     // a Redis answers MISCONF to writes for a while
 	ClusterDown // a node of a Redis Cluster answers CLUSTERDOWN for a while
 
+	Drop // one link or all drop a share of their packets, which TCP resends
+
 	endOfKinds
 )
 
@@ -144,10 +148,10 @@ var roles = []NodeRef{Holder, Waiter, Next, Leader}
 // For the kinds that pick one message, From is the client and To the server, also when the reply is struck. To is empty
 // where the message is picked by what it is for and may go to any server. For FailOver, To is the replica that takes
 // over, empty for the one that has heard most. For Slow and Cut it is a direction: only what travels From one To the
-// other is affected, unless Both.
+// other is affected, unless Both. So it is for Drop, where the zero value stands for all links.
 type Link struct {
 	From, To NodeRef
-	Both     bool // Slow, Cut: the opposite direction too
+	Both     bool // Slow, Cut, Drop: the opposite direction too
 }
 
 // String renders the link as a>b, or a-b where it means both directions.

@@ -48,6 +48,7 @@ func withClauses(forms []form) []form {
 	values := []clause{
 		node, successor, connection, path, target, picked, duration, latency, interval, amount, counted, signedAmount, drift,
 		counter, write, manner, emptiness, timeout, list, identity, kept, goesOn, site, when, whenOrStart,
+		share, linkOrAll, durationOrWholeRun,
 	}
 	for i := range forms {
 		for rest := forms[i].syntax + " "; rest != ""; {

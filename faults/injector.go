@@ -26,6 +26,8 @@ type Injector struct {
 	stalls  map[*sim.Node]*stalls
 	purpose purpose // of the message that Tap looks at
 	healed  bool
+
+	dropStops []func() // end the packet loss that has a duration
 }
 
 // hold is what a fault does to a machine for a while: Pause, Down or StarveTimers. What happens to a later incarnation

@@ -152,6 +152,7 @@ func (p *parser) want(words ...string) {
 // synonyms has other words for some kinds, such as the names of their columns in the table of compare.
 var synonyms = map[string]Kind{
 	"partition": Cut, "isolate": Cut, "outage": Down, "server-outage": Down, "freeze": Pause, "kill": Crash,
+	"loss": Drop, "packet-loss": Drop,
 }
 
 // reject fails at the current word and tells what could have stood here: all that was tried, and what, unless that is

@@ -57,7 +57,7 @@ func (t Template) Draw(stream Stream) (Fault, bool) {
 			continue
 		}
 		step := int64(1)
-		if n.Duration {
+		if n.Duration || drawn.Kind == Drop && n.Value == &drawn.Count {
 			step = grain(low, high)
 		}
 		*n.Value = low + step*stream.Between(0, (high-low)/step)

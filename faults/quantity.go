@@ -19,6 +19,7 @@ type measure struct {
 	such          string // what to expect, with an example
 	least, most   int64
 	duration      bool   // drawn on a readable grain, see grain
+	fractional    bool   // counted in billionths
 	signed        bool   // always written with its sign
 	before, after string // what stands around the number
 }
@@ -57,6 +58,10 @@ func (q measure) parse(text string) (int64, bool) {
 	}
 	text, begins := strings.CutPrefix(text, q.before)
 	text, ends := strings.CutSuffix(strings.ToLower(text), q.after)
+	if q.fractional {
+		value, ok := quantity.ParseBillionths(text)
+		return value, ok && ends
+	}
 	value, err := strconv.ParseInt(text, 10, 64)
 	return value, begins && ends && err == nil && (q.signed || text[0] != '+')
 }
@@ -65,6 +70,8 @@ func (q measure) print(value int64) string {
 	text := q.before + strconv.FormatInt(value, 10) + q.after
 	if q.duration {
 		text = quantity.Literal(time.Duration(value))
+	} else if q.fractional {
+		text = quantity.Billionths(value) + q.after
 	}
 	if q.signed && value >= 0 {
 		return "+" + text

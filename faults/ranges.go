@@ -43,6 +43,8 @@ func (d *drawing) draw(what faultkind.Draw, f *Fault) {
 		f.Anew = d.stream.Between(0, 1) == 1
 	case faultkind.AnyEnding:
 		f.Timeout = d.oneOf(2)
+	case faultkind.AShare:
+		f.Count = d.stream.Between(1, 50) * allPackets / 100
 	case faultkind.EveryKey:
 		f.Path = "*"
 	}

@@ -151,6 +151,8 @@ func drawFault(t *rapid.T) Fault {
 	switch f.Kind {
 	case Slow, Cut, LoseRequest, LoseReply, DelayRequest, DelayReply, DelayEvent, LoseEvent, RepeatEvent, FailScript:
 		f.Link = drawLink(t, f.Kind == Slow || f.Kind == Cut)
+	case Drop:
+		f.Link = rapid.SampledFrom([]Link{{}, drawLink(t, true)}).Draw(t, "links")
 	default:
 		f.Node = drawNode(t, "node")
 	}
@@ -235,8 +237,10 @@ func usedBy(kind Kind) (used [4]*measure) {
 			used[0] = &unit
 		case drift.syntax:
 			used[1] = &rate
-		case duration.syntax, goesOn.syntax:
+		case duration.syntax, goesOn.syntax, durationOrWholeRun.syntax:
 			used[2] = &length
+		case share.syntax:
+			used[3] = &percentage
 		case counter.syntax:
 			used[3] = &count
 		case site.syntax, write.syntax:

@@ -11,7 +11,10 @@ import (
 func (i *Injector) moment(a *armedFault, m *sim.Message) {
 	switch {
 	case i.healed || a.done || a.waits():
-	case a.Kind == Slow || a.Kind == Cut:
+	case a.Kind == Drop && a.Link == (Link{}):
+		i.struck(a, "")
+		i.dropPackets(nil, a)
+	case a.Kind == Slow || a.Kind == Cut || a.Kind == Drop:
 		i.strikeLink(a)
 	case a.Kind == Gap:
 		i.strikeGap(a, m)
@@ -262,12 +265,15 @@ func (i *Injector) strikeLink(a *armedFault) {
 		links = append(links, i.world.Link(to, from))
 	}
 	for _, link := range links {
-		if a.Kind == Slow {
+		switch a.Kind {
+		case Slow:
 			link.Slow(a.By)
 			i.after(a.For, func() { link.Slow(-a.By) })
-			continue
+		case Drop:
+			i.dropPackets(link, a)
+		default:
+			i.cut(link, a)
 		}
-		i.cut(link, a)
 	}
 	if a.Kind == Cut && !a.Silent {
 		i.breakAll(func(c *conn) bool {
@@ -355,6 +361,9 @@ func (i *Injector) Heal() {
 		case ClockUnit:
 			a.process.Node().SetClockUnit(time.Millisecond)
 		}
+	}
+	for _, stop := range i.dropStops {
+		stop()
 	}
 	i.world.HealLinks()
 }

@@ -103,7 +103,7 @@ func kindNamed(word string) (Kind, error) {
 			return kind, nil
 		}
 	}
-	message := fmt.Sprintf("%q is not a kind that swarm can draw", visible.Short(word))
+	message := fmt.Sprintf("%q is not a kind for a swarm", visible.Short(word))
 	if meant := near.Meant(word, names); meant != "" {
 		return 0, fmt.Errorf("%s; %s", message, meant)
 	}

@@ -107,8 +107,8 @@ func TestParseKinds(t *testing.T) {
 		{text: "pause", want: "pause"},
 		{text: "  Lose   Reply,pause ", want: "pause, lose reply"},
 		{text: "all but " + KindsText(ForSwarms()[3:]), want: "crash, restart, pause"},
-		{text: "puase", err: `"puase" is not a kind that swarm can draw; did you mean "pause"?`},
-		{text: "pause,", err: `"" is not a kind that swarm can draw: want all, crash, `},
+		{text: "puase", err: `"puase" is not a kind for a swarm; did you mean "pause"?`},
+		{text: "pause,", err: `"" is not a kind for a swarm: want all, crash, `},
 		{text: "add", err: `"add" is not a kind`},
 		{text: "all but", err: `"all but" is not a kind`},
 	} {

@@ -53,6 +53,7 @@ var keys = unlessDrawn([]key{
 	choice("unexcused", func(s *Scenario) *bool { return &s.Unexcused }, false, true),
 	choice("stagger-failures", func(s *Scenario) *bool { return &s.StaggerFailures }, false, true),
 	choice("real-timing", func(s *Scenario) *bool { return &s.RealTiming }, false, true),
+	choice("resend-jitter", func(s *Scenario) *bool { return &s.ResendJitter }, false, true),
 	choice("cases", func(s *Scenario) *Cases { return &s.Cases }, "", Crossed, Extreme, Generated, Enumerated),
 	surveyKey,
 	conditionsKey,

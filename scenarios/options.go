@@ -48,12 +48,18 @@ func (q Quantity) IsOptionOf(lock impl.Entry) bool {
 	return q.IsOption() && (q != VaryServers || lock.Library && !lock.Servers)
 }
 
-// VaryFor is Vary for a known lock. It also takes VaryServers, and refuses a fault that the result cannot have, such as
-// one of a machine that it lacks.
+// VaryFor is Vary for a known lock. It also takes VaryServers and VaryLoss, and refuses a fault that the result cannot
+// have, such as one of a machine that it lacks.
 func (s *Scenario) VaryFor(lock impl.Entry, values ...Variation) (*Scenario, error) {
 	var texts []string
-	for _, v := range values {
-		if meant := v.Quantity.meantFor(lock, s); meant != "" {
+	values = slices.Clone(values)
+	for i, v := range values {
+		var err error
+		values[i], err = v.resolveLoss(lock, s)
+		if err != nil {
+			return nil, err
+		}
+		if meant := values[i].Quantity.meantFor(lock, s); meant != "" {
 			return nil, fmt.Errorf("%s has no option %q; did you mean %q?", lock.Name, v.Quantity, meant)
 		}
 		texts = append(texts, v.String())
@@ -75,7 +81,7 @@ func (q Quantity) meantFor(lock impl.Entry, s *Scenario) string {
 		slices.ContainsFunc(lock.Knobs, func(k impl.Knob) bool { return k.Name == string(q) }) {
 		return ""
 	}
-	names := append(slices.Sorted(maps.Keys(shortFaults)), string(VaryServers))
+	names := append(slices.Sorted(maps.Keys(shortFaults)), string(VaryServers), string(VaryLoss))
 	for _, setting := range settings {
 		names = append(names, string(setting))
 	}
@@ -86,6 +92,8 @@ func (q Quantity) meantFor(lock impl.Entry, s *Scenario) string {
 	switch {
 	case q == "network": // the key of a scenario file
 		return string(VaryLatency)
+	case q == "drop", q == "packet-loss":
+		return string(VaryLoss)
 	case len(meant) != 1 || slices.ContainsFunc(lock.Knobs, func(k impl.Knob) bool { return k.Name == meant[0] }):
 		return "" // the lock's own check lists its options
 	case shortFaults[meant[0]] != faultForm{}:

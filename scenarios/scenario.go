@@ -40,6 +40,8 @@ type Scenario struct {
 	StaggerFailures bool
 	// RealTiming has TCP back off after a silent cut, and the threads of a frozen ZooKeeper race when it resumes.
 	RealTiming bool
+	// ResendJitter has each seed draw the retransmission timers of RealTiming.
+	ResendJitter bool
 	// IdleConnections is how many each go-redis client that picklock makes opens before its first command.
 	IdleConnections int
 

@@ -89,6 +89,9 @@ func ParseVariations(text string) ([]Variation, error) {
 		}
 		all = append(all, v)
 	}
+	if err := checkLossUnits(all); err != nil {
+		return nil, err
+	}
 	absolute := func(v Variation) bool { return !v.isInLeases() && v.Number() != 0 }
 	if slices.ContainsFunc(all, Variation.isInLeases) && slices.ContainsFunc(all, absolute) {
 		return nil, fmt.Errorf("%s: the values cannot share an axis; give all of them in leases, or none", q)
@@ -145,17 +148,25 @@ func (v Variation) Number() int64 {
 // them is a fraction, as a user's parameter can be.
 func Places(values []Variation) func(Variation) int64 {
 	if !slices.ContainsFunc(values, func(v Variation) bool {
-		_, ok := quantity.ParseBillionths(v.Value)
-		return ok && strings.Contains(v.Value, ".")
+		_, ok := v.billionths()
+		return ok && strings.ContainsAny(strings.ReplaceAll(v.Value, "..", ""), ". ")
 	}) {
 		return Variation.Number
 	}
 	return func(v Variation) int64 {
-		if n, ok := quantity.ParseBillionths(v.Value); ok {
+		if n, ok := v.billionths(); ok {
 			return n
 		}
 		return v.Number()
 	}
+}
+
+// billionths reads a number or a percentage that may have a fraction. A range counts as its middle.
+func (v Variation) billionths() (int64, bool) {
+	first, second, err := quantity.Ends(strings.NewReplacer(" %", "", "%", "").Replace(v.Value))
+	low, lowOK := quantity.ParseBillionths(first)
+	high, highOK := quantity.ParseBillionths(second)
+	return low + (high-low)/2, err == nil && lowOK && highOK
 }
 
 func (v Variation) number() (n int64, ok bool) {

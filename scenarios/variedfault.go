@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // varied stands for the number of a fault.
@@ -74,8 +73,10 @@ func (v Variation) FaultWithLease(lease time.Duration) (fault faults.Template, a
 			"pause c1 for ? at 2s")
 	}
 	value := v.Value
-	if strings.HasPrefix(after, "ppm") {
-		value = strings.TrimSuffix(value, "ppm")
+	for _, unit := range []string{"ppm", "%"} {
+		if strings.HasPrefix(after, unit) {
+			value = strings.TrimSuffix(value, unit)
+		}
 	}
 	if strings.IndexAny(value, "+-") == 0 {
 		if start, behind := strings.CutSuffix(before, "-"); behind {
@@ -89,14 +90,14 @@ func (v Variation) FaultWithLease(lease time.Duration) (fault faults.Template, a
 	}
 	fault, err = parse(value)
 	n, numeric := v.number()
-	if !numeric && strings.HasPrefix(after, " lease") {
-		n, numeric = quantity.ParseBillionths(value)
+	if !numeric && (strings.HasPrefix(after, " lease") || fault.Low().Kind == faults.Drop) {
+		n, numeric = v.billionths()
 	}
 	switch {
 	case err == nil && !numeric:
 		return fault, false, fmt.Errorf("%s: want whole numbers or durations", v)
 	case err == nil:
-		return fault, false, nil
+		return fault, fault.Low().Kind == faults.Drop && fault.High().Count == 0, nil
 	case numeric && n == 0:
 		for _, size := range []string{"1s", "1", "1ppm"} {
 			if like, err := parse(size); err == nil {
@@ -144,6 +145,9 @@ func (q Quantity) without(all []faults.Template, fault faults.Template) (kept []
 	before, after, _ := strings.Cut(string(q), varied)
 	sameText := func(t faults.Template) bool {
 		text := t.String()
+		if low := t.Low(); low.Kind == faults.Drop { // the text of one on all links is a part of any other's
+			return sameButSize(t, fault)
+		}
 		return strings.Contains(text, before) && strings.HasSuffix(text, after) // "maybe 1/2" may stand in front
 	}
 	kept = slices.Clone(all)

@@ -135,6 +135,7 @@ type Link struct {
 	cut      bool
 	reset    bool
 	held     []*Message // sent while cut without a reset; goes on when healed, as TCP would resend
+	drops    *Stream    // nil until the link has had packet loss
 	handed   int64      // when the last message was delivered
 }
 
@@ -216,6 +217,7 @@ func (w *World) HealLinks() {
 			l.Slow(-l.extra)
 		}
 	}
+	w.resendAtOnce()
 }
 
 // conn is a connection; each end is one side of it.
@@ -246,6 +248,8 @@ type end struct {
 	turns, turn uint64
 	behind      []event
 
+	segments []*segment // see DropPackets
+
 	session Session   // service machines, at either side
 	wire    *wireConn // wire transport
 	direct  *directConn
@@ -273,7 +277,7 @@ func (w *World) transmit(m *Message) {
 	if w.mayLeave(m) {
 		m.asked = false
 		m.cause = w.traceMessage(KindSend, m, w.trace.current)
-		w.travel(m.from.link, m)
+		w.sendPacket(m)
 	}
 }
 
@@ -462,7 +466,7 @@ func (w *World) transmitControl(e *end, kind messageKind) {
 	m := w.newMessage(e, kind)
 	w.identify(m)
 	m.cause = w.traceMessage(KindSend, m, w.trace.current)
-	w.travel(e.link, m)
+	w.sendPacket(m)
 }
 
 func (w *World) traceMessage(kind Kind, m *Message, cause uint64) uint64 {

@@ -14,6 +14,13 @@ const (
 	orphanLimit = 105 * time.Second
 )
 
+// retransmissionTimeout draws one. Linux adds the round trip and the slack of its timers to firstRetransmission: its
+// sixth retransmission was measured after 6.6 to 8.1 s.
+func (l *Link) retransmissionTimeout() time.Duration {
+	stream := l.from.world.Stream("resend/" + l.from.name + ">" + l.to.name)
+	return stream.Duration(Range{205 * time.Millisecond, 255 * time.Millisecond})
+}
+
 // awaitRetransmission delays what a cut has held back until its sender tries again. The oldest message of a connection
 // sets the timer, and the others queue behind it. So a new connection can overtake an old one, even a closed one.
 func awaitRetransmission(held []*Message) {
@@ -24,7 +31,11 @@ func awaitRetransmission(held []*Message) {
 		}
 		timed = append(timed, m.from)
 		waited := time.Duration(m.from.node.world.now.Load() - m.cutSince)
-		next := nextRetransmission(m.kind, waited)
+		timeout := firstRetransmission
+		if m.from.node.world.config.ResendJitter {
+			timeout = m.from.link.retransmissionTimeout()
+		}
+		next := nextRetransmission(m.kind, waited, timeout)
 		if m.from.gone && next > orphanLimit {
 			m.Lose(false)
 		}
@@ -33,9 +44,9 @@ func awaitRetransmission(held []*Message) {
 }
 
 // nextRetransmission is the first that comes after a message has waited for so long, counted from its first attempt.
-// Data is resent after 0.2, 0.4, 0.8 s and so on, and a SYN after 1, 3, 7 s.
-func nextRetransmission(kind messageKind, waited time.Duration) time.Duration {
-	next, interval := firstRetransmission, firstRetransmission
+// Data is resent after 1, 2, 4 timeouts and so on, and a SYN after 1, 3, 7 s.
+func nextRetransmission(kind messageKind, waited, timeout time.Duration) time.Duration {
+	next, interval := timeout, timeout
 	if kind == messageOpen || kind == messageOpened {
 		next, interval = firstSYNRetry, 2*firstSYNRetry
 	}

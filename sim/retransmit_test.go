@@ -20,7 +20,7 @@ func TestNextRetransmission(t *testing.T) {
 		{messageOpen, 10 * ms, time.Second},
 		{messageOpen, 3600 * ms, 7 * time.Second},
 	} {
-		if got := nextRetransmission(test.kind, test.waited); got != test.want {
+		if got := nextRetransmission(test.kind, test.waited, firstRetransmission); got != test.want {
 			t.Errorf("%+v: %v", test, got)
 		}
 	}

@@ -15,6 +15,7 @@ const (
 	FateReceiverPaused                 // it waits in its receiver
 	FateDropped
 	FateDelivered
+	FatePacketLost // an attempt to send it was dropped, and TCP will resend it
 )
 
 // Witness is told what becomes of messages and connections, on the engine's goroutine and also before time 0. It must

@@ -49,6 +49,8 @@ type Config struct {
 	// BackOff has each connection resend what a cut has held back when its own retransmission timer fires. Otherwise
 	// everything goes on at the end of the cut.
 	BackOff bool
+	// ResendJitter has the seed draw the timers of BackOff, as it does after a dropped packet.
+	ResendJitter bool
 	// SkipIdleRounds lets each Routine leave out rounds without an effect, and lets waiters oversleep although their
 	// reads are coalesced. That changes the hash of a long run.
 	SkipIdleRounds bool
@@ -105,6 +107,9 @@ type World struct {
 	skippedRounds bool
 	ownEvents     int
 	blockedLoop   atomic.Pointer[BlockedLoop]
+
+	losses         []*packetLoss
+	retransmitting []*end // those that have segments
 }
 
 // Numbers of event streams that no machine or link has. They come first in their instant, in this order.

@@ -47,6 +47,7 @@ const (
 	FaultRestart       FaultKind = "restart"
 	FaultDown          FaultKind = "down"
 	FaultCut           FaultKind = "cut"
+	FaultDrop          FaultKind = "drop"
 	FaultSlow          FaultKind = "slow"
 	FaultLoading       FaultKind = "loading"
 	FaultBusy          FaultKind = "busy"

@@ -194,10 +194,11 @@ func (s *Server) check(fault faults.Fault) error {
 		return nil
 	}
 	switch link := fault.Link; {
+	case kind == faults.Drop && link == (faults.Link{}):
 	case struck != "" && struck != server:
 		return fmt.Errorf("%s is an external program here: only %s can %s", struck, server, fault.Kind)
 	case struck == "" && (string(link.From) == server) == (string(link.To) == server),
-		fault.Kind != faults.Cut && fault.Kind != faults.Slow && string(link.From) == server:
+		kind != faults.Cut && kind != faults.Slow && kind != faults.Drop && string(link.From) == server:
 		return fmt.Errorf("%s: want %s>%s", link, clients[0], server)
 	}
 	return nil

@@ -41,6 +41,8 @@ func TestInject(t *testing.T) {
 		{redis, "lose reply of c2>redis silent on c2 before EVALSHA #2", ""},
 		{redis, "delay c1>redis by 1s", ""},
 		{redis, "cut c1-redis for 1s", ""},
+		{redis, "drop 5% of redis>c1 for 1s", ""},
+		{zooKeeper, "drop 0.5%", ""},
 		{redis, "slow redis>c2 by 1s for 3s", ""},
 		{redis, "fail script of c1>redis at write #2 on c1 before EVAL", ""},
 		{redis, "roll back redis by 1s", ""},

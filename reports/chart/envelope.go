@@ -27,6 +27,8 @@ type Phase struct {
 	Predicted *PhaseBound // may be nil
 	// FractionalX and FractionalY say that the values of an axis are billionths.
 	FractionalX, FractionalY bool
+	// PercentX and PercentY say that they are billionths of a percent.
+	PercentX, PercentY bool
 }
 
 // PhaseAxis is a quantity that is varied.
@@ -60,11 +62,11 @@ type Probe struct {
 type variedAxis struct {
 	PhaseAxis
 
-	fractional bool
+	fractional, percent bool
 }
 
-func (p *Phase) x() variedAxis { return variedAxis{p.X, p.FractionalX} }
-func (p *Phase) y() variedAxis { return variedAxis{p.Y, p.FractionalY} }
+func (p *Phase) x() variedAxis { return variedAxis{p.X, p.FractionalX, p.PercentX} }
+func (p *Phase) y() variedAxis { return variedAxis{p.Y, p.FractionalY, p.PercentY} }
 
 func (a variedAxis) number(value int64) float64 {
 	if a.Duration || a.fractional {
@@ -89,6 +91,8 @@ func (a variedAxis) axis(values []int64) (covering axis, half float64) {
 	low, high, label := a.number(values[0]), a.number(values[len(values)-1]), variedFaultWords(a.Name)
 	if a.Duration {
 		label += " (s)"
+	} else if a.percent {
+		label = lossWords(label) + " (%)"
 	}
 	half = cmp.Or((high-low)/float64(max(len(values)-1, 1)), 1) / 2
 	ticks := decimals
@@ -109,6 +113,7 @@ type Threshold struct {
 	X          PhaseAxis
 	Fractional bool    // the values are billionths
 	Probes     []Probe // in ascending order
+	Percent    bool    // the values are billionths of a percent
 }
 
 // edge returns the violation that is nearest to the safe end of the range, or -1, and its name.
@@ -124,7 +129,7 @@ func (t *Threshold) edge() (index int, name string) {
 
 // Figure draws the values by their result.
 func (t *Threshold) Figure() (*Figure, error) {
-	x, probes := variedAxis{t.X, t.Fractional}, t.Probes
+	x, probes := variedAxis{t.X, t.Fractional, t.Percent}, t.Probes
 	if len(probes) == 0 {
 		return nil, errors.New("no value was tried")
 	}
@@ -145,6 +150,8 @@ func (t *Threshold) Figure() (*Figure, error) {
 		value, seed, at := x.text(p.Value), "", x.number(p.Value)
 		if x.Duration {
 			value = quantity.Literal(time.Duration(p.Value))
+		} else if x.percent {
+			value += "%"
 		}
 		if p.Broke {
 			seed = strconv.FormatUint(p.Seed, 10)

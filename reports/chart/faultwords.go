@@ -124,7 +124,7 @@ func triggerWords(kind faults.Kind, who string, low, high faults.Trigger) string
 	}
 	whose += ordinalRange(low.Nth, high.Nth) + " "
 	switch {
-	case low.Moment == faults.AtTime && high.At == 0 && kind.SetsClock():
+	case low.Moment == faults.AtTime && high.At == 0 && (kind.SetsClock() || kind == faults.Drop):
 		return "from the start"
 	case low.Moment == faults.AtTime && high.At == 0:
 		return "at the start"
@@ -198,7 +198,7 @@ func variedFaultWords(text string) string {
 	if words := strings.Fields(text); len(words) == 2 && shortFaults[words[0]] != "" {
 		fault = fmt.Sprintf(shortFaults[words[0]], words[1])
 	}
-	for _, unit := range []string{"s", "", "ppm"} {
+	for _, unit := range []string{"s", "", "ppm", "%"} {
 		one, err := faults.ParseTemplate(strings.Replace(fault, "?", "1"+unit, 1))
 		two, again := faults.ParseTemplate(strings.Replace(fault, "?", "2"+unit, 1))
 		if err == nil && again == nil && strings.Contains(fault, "?") {

@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"math"
@@ -10,6 +11,8 @@ import (
 	"time"
 
 	"gonum.org/v1/plot"
+
+	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 
 type sweepValue struct {
@@ -103,11 +106,26 @@ func (t *SweepTotals) quantityLabel(quantity string) string {
 	if !known {
 		usual = variedFaultWords(quantity)
 	}
+	if cmp.Or(t.whole, t).some((*sweepCell).dropsPackets) {
+		usual = lossWords(usual)
+	}
 	return t.label(quantity, usual)
 }
 
+// dropsPackets tells packet loss from a lock's option named "loss".
+func (c *sweepCell) dropsPackets() bool {
+	return slices.ContainsFunc(c.faults(), func(text string) bool { return chronicle.ReadFault(text).LastsWholeRun() })
+}
+
+func lossWords(quantity string) string {
+	if quantity == "loss" {
+		return "packet loss"
+	}
+	return quantity
+}
+
 // firstValue matches the value at the start of a text such as "0.5 leases skew c2=1s".
-var firstValue = regexp.MustCompile(`^[^=]*$|^\S*( (leases?|[mµun]?s|ppm)\b\S*)*`)
+var firstValue = regexp.MustCompile(`^[^=]*$|^\S*( (leases?|[mµun]?s|ppm)\b\S*| %)*`)
 
 // furtherQuantities yields the names and values in a sweepCell.Besides.
 func furtherQuantities(besides string) iter.Seq2[string, string] {

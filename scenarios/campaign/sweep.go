@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -256,7 +257,11 @@ func (e Entrant) vary(
 		}
 		values = append(values, scenarios.Variation{Quantity: scenarios.Quantity(name), Value: options[name]})
 	}
-	return e.Scenario.VaryFor(lock, values...)
+	s := e.Scenario
+	if own, set := options[string(scenarios.VaryLoss)]; set { // an option is never packet loss
+		s = s.WithOptions(lock.Name, map[string]string{string(scenarios.VaryLoss): own})
+	}
+	return s.VaryFor(lock, values...)
 }
 
 // knobsOf renders the options of an entrant that are not varied.
@@ -280,7 +285,8 @@ func (s *Sweep) Names() (names []string) {
 	return names
 }
 
-// CanBeSteady reports whether Grants may be set: in every combination all clients repeat for ever, without faults.
+// CanBeSteady reports whether Grants may be set: in every combination all clients repeat for ever, with no fault but
+// constant packet loss.
 func (s *Sweep) CanBeSteady() bool {
 	trial := *s
 	trial.Grants = 1
@@ -294,7 +300,8 @@ const fewestGrants = 200
 // steady is the scenario stopped by its number of grants instead of by the clock.
 func steady(s *scenarios.Scenario, implementation string, window int) (*scenarios.Scenario, error) {
 	e, _ := s.Expects(implementation)
-	if len(s.FaultsFor(e))+len(s.Swarm)+len(s.Targets)+s.Settle > 0 {
+	transient := slices.DeleteFunc(slices.Clone(s.FaultsFor(e)), isConstantLoss)
+	if len(transient)+len(s.Swarm)+len(s.Targets)+s.Settle > 0 {
 		return nil, fmt.Errorf("scenario %s has faults, and so no steady state", s.Name)
 	}
 	for _, name := range scenarios.ProgramNames(s.Programs) {
@@ -306,6 +313,12 @@ func steady(s *scenarios.Scenario, implementation string, window int) (*scenario
 	stopped.Heal, stopped.Until = 0, scenarios.MaxSpan/2
 	stopped.Grants = cmp.Or(s.Grants, measure.WithWarmUp(max(window, fewestGrants/len(s.Programs))))
 	return &stopped, nil
+}
+
+// isConstantLoss reports whether a fault drops packets from the start to the end of a run.
+func isConstantLoss(t faults.Template) bool {
+	f := t.High()
+	return f.LastsWholeRun() && slices.Contains(f.When, faults.Trigger{Moment: faults.AtTime})
 }
 
 // shown lists the guarantees that a run broke, and the mechanisms by which.

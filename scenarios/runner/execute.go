@@ -111,7 +111,7 @@ func (r *run) execute(t *testing.T) *recording {
 		RuntimeTimers: r.setup.Transport == Wire, Taps: []sim.Tap{r.tap}, Contain: r.policy.contain,
 		CoalesceReads: r.scenario.Reads == scenarios.CoalescedReads, IgnoreBlocked: r.turn != nil,
 		LinuxTCP: r.scenario.AsDeployed, BackOff: r.scenario.RealTiming, SkipIdleRounds: !r.setup.AllIdleRounds,
-		LongestPoll: max(r.scenario.Lease, time.Second), OnDial: r.followRedials,
+		LongestPoll: max(r.scenario.Lease, time.Second), OnDial: r.followRedials, ResendJitter: r.scenario.ResendJitter,
 	}
 	if r.explore(&config); r.schedule != nil {
 		config.Scheduler = r.schedule
@@ -219,7 +219,9 @@ func (r *run) heal() {
 	if s := r.scenario; s.Grace < s.Lease {
 		r.recorder.allow(history.AllowPolling, min(pollSpread*r.footprint.Poll, s.Lease/pollPart))
 	}
-	r.recorder.phase(history.Healed)
+	if !r.world.DropsPackets() { // otherwise no delay has a bound, and liveness cannot be checked
+		r.recorder.phase(history.Healed)
+	}
 	for _, c := range r.clients {
 		r.recorder.restate(c, otherRate)
 	}

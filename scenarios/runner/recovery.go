@@ -49,6 +49,8 @@ func (r *run) unprobeable() string {
 	switch {
 	case r.unfinished > 0:
 		return "a client had not finished its program"
+	case r.world.DropsPackets():
+		return "the network still dropped packets"
 	case !r.backend.available():
 		return "a server was down for good"
 	case len(r.survivors()) == 0:

@@ -34,4 +34,5 @@ const (
 	AnyIdentity
 	AnyEnding
 	EveryKey
+	AShare
 )

@@ -256,4 +256,10 @@ var Table = []Row{
 		Effect: Obstructs, Data: Kept, Errors: []string{"CLUSTERDOWN"},
 		Sentence: "answers CLUSTERDOWN for {for}", Noun: "an error reply",
 	},
+	{
+		Name: "drop", Syntax: "drop N% [of NODE>NODE|NODE-NODE] [for DURATION] [WHEN]",
+		Traits: OfLink, Swarm: byName(ALink, ForASpan, AShare, AnyDirection),
+		Effect: Obstructs, Data: Kept,
+		Sentence: "drops {share} % of the packets {link}{lasting}", Noun: "packet loss", Axis: "packet loss", Band: SlowBand,
+	},
 }

@@ -147,6 +147,9 @@ func (r reader) impact(position int) Impact {
 	row := faultkind.Named(f.Kind)
 	i.Kind, i.Effect, i.To = f.Kind, r.effect(row, e.Node), r.end(position)
 	i.Cleared = i.To + f.By
+	if f.Kind == history.FaultDrop { // TCP doubles its wait, which for a dial begins at a second
+		i.Cleared += i.To - i.From + time.Second
+	}
 	i.OnServer = len(i.clients) == 0 || f.Kind == history.FaultExpireSession
 	i.MayChangeData = i.OnServer && row.Data != faultkind.Kept
 	i.ResetsConnections = f.Kind == history.FaultDown && i.OnServer && e.Node != timeServer
@@ -166,7 +169,7 @@ func (r reader) effect(row *faultkind.Row, machine string) Effect {
 func (r reader) end(position int) time.Duration {
 	e := &r.Events[position]
 	end := e.Time + e.Fault.For
-	if faultkind.Named(e.Fault.Kind).Effect == Drifts {
+	if faultkind.Named(e.Fault.Kind).Effect == Drifts || lastsWholeRun(e.Fault) {
 		end = r.Events[len(r.Events)-1].Time
 	}
 	if r.healed > position && endsAtHeal(e.Fault.Kind) {

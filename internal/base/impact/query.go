@@ -38,6 +38,9 @@ func End(h *history.History, position int, parse func(text string) history.Fault
 	if f == nil {
 		f = new(parse(e.Command))
 	}
+	if lastsWholeRun(f) {
+		return h.Events[len(h.Events)-1].Time
+	}
 	end := e.Time + f.For
 	if !endsAtHeal(f.Kind) {
 		return end
@@ -50,6 +53,8 @@ func End(h *history.History, position int, parse func(text string) history.Fault
 	return end
 }
 
+func lastsWholeRun(f *history.Fault) bool { return f.Kind == history.FaultDrop && f.For == 0 }
+
 func endsAtHeal(kind history.FaultKind) bool {
 	return !faultkind.Named(kind).Has(faultkind.OutlastsHeal)
 }
@@ -59,6 +64,9 @@ func endsAtHeal(kind history.FaultKind) bool {
 func (i Impact) Size() time.Duration {
 	if i.Effect == Drifts || i.Kind == history.FaultClockUnit {
 		return 0
+	}
+	if i.Kind == history.FaultDrop {
+		return i.To - i.From
 	}
 	return max(i.To-i.From, (i.Cleared - i.To).Abs())
 }

@@ -60,7 +60,7 @@ const numeric = "+-.0123456789"
 func isNumber(word string) bool { return word != "" && strings.Trim(word, numeric) == "" }
 
 func isUnit(word string) bool {
-	return units[strings.ToLower(word)] != "" || strings.EqualFold(word, "ppm")
+	return units[strings.ToLower(word)] != "" || strings.EqualFold(word, "ppm") || word == "%"
 }
 
 // Continues reports whether next belongs to the quantity that word begins, as in "200 ms" and "1s .. 2s".

@@ -121,6 +121,8 @@ func (o *Observer) culprits(fate sim.Fate, c *conn, f *flight, m *sim.Message) [
 		return o.inForce(faults.Slow, func(s *strike) bool { return s.covers(from, to) })
 	case sim.FateCut:
 		return o.inForce(faults.Cut, func(s *strike) bool { return s.covers(from, to) })
+	case sim.FatePacketLost:
+		return o.inForce(faults.Drop, func(s *strike) bool { return s.Link == faults.Link{} || s.covers(from, to) })
 	case sim.FateBehind:
 		return cmp.Or(f.ahead, f).faults
 	}
@@ -166,7 +168,7 @@ func (o *Observer) inForce(kind faults.Kind, match func(*strike) bool) (indices 
 	return indices
 }
 
-func (o *Observer) lasts(s *strike) bool { return o.world.Now() <= s.at+s.For }
+func (o *Observer) lasts(s *strike) bool { return s.LastsWholeRun() || o.world.Now() <= s.at+s.For }
 
 func (o *Observer) latest(match func(*strike) bool) *strike {
 	for i := len(o.strikes) - 1; i >= 0; i-- {

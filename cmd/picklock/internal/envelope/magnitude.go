@@ -19,6 +19,7 @@ type Magnitude struct {
 	quantity   scenarios.Quantity // with a short name resolved
 	duration   bool
 	fractional bool
+	percent    bool // the values are billionths of a percent
 }
 
 // ParseMagnitude parses a quantity of a scenario or of a lock. A user's parameter has the type of the values.
@@ -29,6 +30,8 @@ func ParseMagnitude(text string, s *scenarios.Scenario, lock impl.Entry, values 
 	}
 	switch {
 	case err != nil:
+	case m.quantity == scenarios.VaryLoss && (!lock.Library || strings.Contains(strings.Join(values, ""), "%")):
+		m.quantity, m.fractional, m.percent = "drop ?", true, true
 	case m.isFault():
 		err = m.settleFault(s)
 	case m.quantity.IsOptionOf(lock) && lock.Library:
@@ -53,7 +56,8 @@ func (m *Magnitude) settleFault(s *scenarios.Scenario) error {
 	m.duration = true
 	fault, _, err := m.at(int64(time.Second)).Fault()
 	if err != nil {
-		m.duration = false
+		_, _, notAShare := scenarios.Variation{Quantity: m.quantity, Value: "1%"}.Fault()
+		m.duration, m.fractional, m.percent = false, notAShare == nil, notAShare == nil
 		var second error
 		if fault, _, second = m.at(1).Fault(); second != nil {
 			return err
@@ -106,6 +110,9 @@ func (m *Magnitude) Duration() bool { return m.duration }
 // Fractional reports whether the values are billionths.
 func (m *Magnitude) Fractional() bool { return m.fractional }
 
+// Percent reports whether they are billionths of a percent.
+func (m *Magnitude) Percent() bool { return m.percent }
+
 // ParseValue parses a value such as 1.73s, or 200 for parts per million.
 func (m *Magnitude) ParseValue(text string) (int64, error) {
 	if m.duration {
@@ -114,6 +121,14 @@ func (m *Magnitude) ParseValue(text string) (int64, error) {
 			return 0, fmt.Errorf("%q: want a duration up to %v, such as 1.73s", text, scenarios.MaxSpan)
 		}
 		return int64(d), nil
+	}
+	if m.percent {
+		number, hasUnit := strings.CutSuffix(text, "%")
+		n, ok := quantity.ParseBillionths(number)
+		if !ok || n < 0 || n > 100e9 || n > 0 && !hasUnit && !strings.Contains(string(m.quantity), "?%") {
+			return 0, fmt.Errorf("%q: want a percentage from 0%% to 100%% with its unit, such as 0.5%%", text)
+		}
+		return n, nil
 	}
 	if m.fractional {
 		n, ok := quantity.ParseBillionths(text)
@@ -134,6 +149,8 @@ func (m *Magnitude) ValueText(value int64) string {
 	switch {
 	case m.duration:
 		return quantity.Literal(time.Duration(value))
+	case m.percent:
+		return quantity.Billionths(value) + "%"
 	case m.fractional:
 		return quantity.Billionths(value)
 	case m.quantity == scenarios.VaryReaders:

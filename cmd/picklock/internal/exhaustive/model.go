@@ -26,6 +26,8 @@ func (x *Search) ordersOnly() bool {
 	return x.Scenario.Server == scenarios.ZooKeeperMachine && !x.lock.Library
 }
 
+func dropsPackets(t faults.Template) bool { return t.Low().Kind == faults.Drop }
+
 // obstacle returns what a complete search would need and this one lacks, or "".
 func (x *Search) obstacle() string {
 	s := x.Scenario
@@ -43,6 +45,8 @@ func (x *Search) obstacle() string {
 		return "the direct transport"
 	case s.Replicas > 0 || len(s.Swarm) > 0 || len(s.Targets) > 0:
 		return "a scenario without replicas, swarm or target"
+	case slices.ContainsFunc(s.Alone(x.lock.Name).Faults, dropsPackets): // the search would try only one pattern
+		return "a scenario without packet loss"
 	case ordered && s.Lease < minSession:
 		return "a session timeout of at least " + quantity.Literal(minSession)
 	case !ordered && (s.Latency.Min%time.Millisecond+s.Latency.Max%time.Millisecond > 0 || s.Latency.Min == 0):

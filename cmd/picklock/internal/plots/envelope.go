@@ -48,10 +48,10 @@ first at which a seed violated it, and the failure rate that so many seeds can
 miss. It saves both runs, and plots all values that it tried. Every overlap
 counts, and a holder stops only if its lock tells it to.
 
-A QUANTITY is any number that "picklock sweep" varies: lease, latency, work,
-think, clients, servers, an option or parameter of the lock, "skew NODE", "drift
-NODE", "pause NODE", or a fault with ? for its number, such as "pause c1 for ?
-at 2s". The ends of its range follow it, or are given as --from and --to.
+A QUANTITY is any number that "picklock sweep" varies: lease, latency, loss,
+work, think, clients, servers, an option or parameter of the lock, "skew NODE",
+"drift NODE", "pause NODE", or a fault with ? for its number, such as "pause c1
+for ? at 2s". The ends of its range follow it, or are given as --from and --to.
 
 With two quantities, envelope runs all seeds for every pair of values and draws
 a phase diagram.

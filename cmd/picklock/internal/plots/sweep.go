@@ -61,14 +61,15 @@ Quantities are clients=2,4,8 (further clients do what the last one does),
 lease=1s,10s, latency=1ms,2ms..5ms (one-way), work=0s,10ms, think=1ms,1s, a
 lock's option such as retry=1ms,10ms, "skew c2=-1s,1s", and a fault with ? for
 its number. It replaces the same fault of the scenario, or is added; 0s is none.
+loss=0%,1%,5% drops that share of the packets on all links, for the whole run.
 Times can also be in leases, as in "work=0.5 leases,2 leases".
 A semaphore also has permits=1,2,4, a read-write lock readers=0%,50%,100%, and
 a lock on several Redis servers has servers=3,5,7.
 With --in, an option is what the constructor reads as a parameter.
 A second --vary runs all combinations, and draws heat maps.
 
-Where clients repeat for ever without faults, a sweep measures a steady state,
-on servers that take time. "picklock calibrate" measures that time on yours.
+Where clients repeat for ever with no other fault, a sweep measures a steady
+state, on servers that take time. "picklock calibrate" measures that on yours.
 
 Sweep counts the runs with a violation, or with --find those that show a bug.
 Every overlap counts, and a holder stops only if its lock tells it to.

@@ -77,6 +77,9 @@ func (s *sweepCommand) entrant(word string, lock source.NamedLock) (campaign.Ent
 	if err != nil {
 		return campaign.Entrant{}, err
 	}
+	if i := slices.Index(s.quantities(), string(scenarios.VaryLoss)); i >= 0 {
+		scenario = withOwnLoss(s.flags.In, scenario, entry.Name, s.vary[i][0].Value)
+	}
 	return campaign.Entrant{Scenario: scenario, Implementation: entry.Name}, lock.CheckNotVaried(s.quantities())
 }
 

@@ -42,6 +42,8 @@ func (r *realSweep) prepare(cmd *cobra.Command, sweep *campaign.Sweep) error {
 		return cli.Usage("--real-time %v: want a duration up to 10m", r.limit)
 	case sweep.Grants == 0:
 		return cli.Usage("a real server needs a steady state: clients that repeat for ever, no faults and no --find")
+	case hasFaults(sweep):
+		return cli.Usage("picklock drops no packets to a real server; leave out the loss, or the server")
 	case varies(scenarios.VaryLatency):
 		return cli.Usage("the latency to a real server cannot be varied")
 	}
@@ -98,4 +100,9 @@ func (r *realSweep) fitTo(cmd *cobra.Command, server realload.Server, sweep *cam
 	fmt.Fprintf(cmd.ErrOrStderr(), "note: %s has a round trip of %v; the simulation takes that, and omits write steps\n",
 		server.Kind, trip.Round(time.Microsecond))
 	return nil
+}
+
+func hasFaults(sweep *campaign.Sweep) bool {
+	points, _ := sweep.Points() // Sweep.Check has reported any error
+	return slices.ContainsFunc(points, func(p measure.SweepRun) bool { return len(p.Workload.Faults) > 0 })
 }
