@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/ownership"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
@@ -52,17 +53,35 @@ func (tl *Timeline) releasesBeforeOverlaps(
 	}
 	for next, rivals := range tl.conflicts(log.claims) {
 		held := rivals[0]
+		if !tl.isLenient() { // earlier holders may work on long after their lease
+			held = rivals[len(rivals)-1]
+		}
 		for k := firstAfter(tl.requests, next.start.position) - 1; k >= 0 && tl.requests[k] > held.start.position; k-- {
 			id := tl.CallOf(tl.requests[k])
 			if tl.Events[tl.requests[k]].Call == 0 || id == none || id == next.acquire {
 				continue
 			}
-			if o := &tl.operations[id]; o.f() == history.Release {
+			o := &tl.operations[id]
+			if o.f() == history.Release && (tl.isLenient() || tl.hadKeyUntil(log, held, tl.requests[k])) {
 				visit(held, next, o, tl.requests[k])
 			}
 			break
 		}
 	}
+}
+
+// hadKeyUntil reports whether a request can have taken the key of a hold. Say c1 outlasts its lease, and c2 acquires
+// and releases. That release lets c3 in beside c1, but it has removed only the key of c2.
+func (tl *Timeline) hadKeyUntil(log *lockLog, held *claim, request int) bool {
+	if !tl.owners.Complete() {
+		return !slices.ContainsFunc(log.claims, func(c claim) bool {
+			return held.start.before(c.start) && c.start.position < request
+		})
+	}
+	kept := tl.owners.Kept(tl.clients[held.client].node, tl.operations[held.acquire].call, request-1)
+	return slices.ContainsFunc(kept, func(w *ownership.Write) bool {
+		return w.Tenure.StandsAt(request-1, tl.Events[request].Time)
+	})
 }
 
 // observedRelease finds the releases that freed the lock under a holder that had not called them for this hold.

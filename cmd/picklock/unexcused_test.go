@@ -41,6 +41,10 @@ class Lock:
     def unlock(self):
         if_owner(self.m, self.owner, "'del', KEYS[1]")
 
+class Blind(Lock):
+    def unlock(self):
+        ask(self.m, "DEL", "job")
+
 class Job:
     lease, longest = 2, 1.5
     def __init__(self, m):
@@ -229,6 +233,23 @@ func TestOnlyTheGateViewExcusesAnEviction(t *testing.T) {
 			if got := row["broke"] == "true"; got != want {
 				t.Errorf("envelope of %s with %s: %v", subject, flag, row)
 			}
+		}
+	}
+}
+
+func TestReleaseOfItsOwnKeyIsNotBlamed(t *testing.T) {
+	long.ForRelease(t)
+	m := newMeasurement(t, `name: outlast
+lock: {lease: 1s}
+clients: 4
+program:
+  c1: [lock, work 2s, unlock]
+  others: [wait 100ms, lock, work 700ms, unlock]
+until: 5s
+`)
+	for _, row := range m.rows("sweep", "python/Lock,python/Blind", "--vary", "latency=1ms", "--seeds", "1") {
+		if !shows(row, "mutual-exclusion") || shows(row, "release") != (row["implementation"] == "python/Blind") {
+			t.Errorf("%s shows %q", row["implementation"], row["shown"])
 		}
 	}
 }
