@@ -82,10 +82,10 @@ func (e *envelopeCommand) bisect(cmd *cobra.Command, axis envelope.Axis) error {
 }
 
 // writeFigure says in the figure how the runs differ from those of compare.
-func (e *envelopeCommand) writeFigure(out io.Writer, ran *scenarios.Scenario, draw func() (*chart.Figure, error)) error {
+func (e *envelopeCommand) writeFigure(out io.Writer, s *scenarios.Scenario, draw func() (*chart.Figure, error)) error {
 	figure, err := draw()
 	lock, _ := e.search.Locks.Lookup(e.search.Implementation) // the search has found it
-	if err == nil && trial.LacksResends(ran, lock) {
+	if err == nil && trial.LacksResends(s, lock) {
 		figure = figure.WithRemark(chart.NoResendNote)
 	}
 	if err == nil && e.gateView {
