@@ -70,6 +70,7 @@ type hold struct {
 	stale     int32 // levels that the client has yet to release of claims that ended by themselves
 	inherited int32 // those of them that were a dead process's, which the client does not count
 	doubtful  int32
+	releasing int32 // releases that other threads of an owner have under way
 	unsure    bool  // the latest operation was a release of unknown outcome
 	claim     int32 // the open claim, none between claims
 	resume    int   // the acquire to go on from when a renewal comes after the deadline
@@ -103,6 +104,12 @@ func (tl *Timeline) findClaims() {
 		if p.crashed != none && p.crashed < i {
 			continue
 		}
+		if id := tl.operationAt(i); id != none {
+			c = tl.operations[id].client
+		} else {
+			c = tl.holderOf(c, e)
+		}
+		p = &tl.clients[c]
 		now := instant{e.Time, i}
 		switch e.F {
 		case history.Crash, history.Lost:
@@ -111,6 +118,9 @@ func (tl *Timeline) findClaims() {
 					h.number == e.Hold && (e.Key == "" || tl.locks[h.lock].key == e.Key) {
 					tl.endAt(h, now, map[string]Ending{history.Crash: EndsCrashed, history.Lost: EndsLost}[e.F])
 					h.lost = true
+					if p.isOwner { // it can come back as another process
+						h.stale, h.depth, h.releasing = h.stale+h.depth, 0, 0
+					}
 				}
 			}
 		case history.Renew:
@@ -383,8 +393,13 @@ func (tl *Timeline) releaseCalled(c, id int, now instant) {
 	o.before, o.stale, o.doubtful, o.claim = h.depth, h.stale, h.doubtful, h.claim
 	o.again = h.unsure && o.before == 0
 	h.left = tl.Events[o.call].Count == 0 && h.depth+h.stale-h.inherited <= 1
-	if h.depth == 1 {
+	if h.depth == 1 || h.releasing > 0 && h.depth <= h.releasing+1 {
 		tl.endAt(h, now, EndsReleased)
+	}
+	h.releasing++
+	outermost := h.claim == none && (o.before > 0 || h.resumes <= 1 || tl.Header.OwnersAreClients)
+	if tl.external && outermost {
+		h.left = true // other programs need not release the holds that have expired
 	}
 	if o.ret == none {
 		h.doubtful++
@@ -400,6 +415,7 @@ func (tl *Timeline) releaseCalled(c, id int, now instant) {
 func (tl *Timeline) releaseReturned(c, id int, now instant) {
 	o := &tl.operations[id]
 	h := tl.holdOf(c, o.lock, tl.numberOf(o))
+	h.releasing = max(h.releasing-1, 0)
 	if o.ineffective && o.before != 1 { // its call ended no claim
 		o.after = h.depth
 		return
@@ -453,12 +469,16 @@ func (tl *Timeline) promised(h *hold, p promise) {
 // on the lock again.
 func (tl *Timeline) renew(h *hold, e *history.Event, now instant) {
 	tl.expire(h, now)
-	if e.Deadline == 0 || h.lost {
+	endless := tl.external && e.Deadline == 0 && h.deadline == 0
+	if e.Deadline == 0 && !endless || h.lost {
 		return
 	}
-	h.deadline = max(e.Deadline, now.time)
+	if !endless {
+		h.deadline = max(e.Deadline, now.time)
+	}
+	valid := endless || e.Deadline > now.time
 	lapsed, uninformed := h.claim == none, e.Assumed && e.F == history.Renew
-	if levels := min(h.resumes, h.stale); lapsed && !h.left && h.resume != none && levels > 0 && e.Deadline > now.time {
+	if levels := min(h.resumes, h.stale); lapsed && !h.left && h.resume != none && levels > 0 && valid {
 		h.depth, h.stale = levels, h.stale-levels
 		tl.start(h, now, h.resume)
 	}
@@ -472,11 +492,16 @@ func (tl *Timeline) renew(h *hold, e *history.Event, now instant) {
 }
 
 // extend takes the call or the return of an extension. One that fails ends the hold at its call: the lock may have
-// given the hold up before it returned.
+// given the hold up before it returned. The clients of other programs may try again, so there only a refusal ends the
+// hold, and a later success resumes it.
 func (tl *Timeline) extend(h *hold, id int, now instant) {
 	o, log := &tl.operations[id], tl.locks[h.lock]
+	inconclusive := o.ret != none && tl.Events[o.ret].Inconclusive
 	if now.position == o.ret {
-		if o.outcome() == history.OK {
+		if inconclusive {
+			tl.expire(h, now)
+		}
+		if o.outcome() == history.OK && (!inconclusive || h.claim != none) {
 			tl.renew(h, &tl.Events[o.ret], now)
 		}
 		return
@@ -486,11 +511,18 @@ func (tl *Timeline) extend(h *hold, id int, now instant) {
 	if h.claim != none {
 		x.acquire = log.holds[h.claim].last
 		x.standing = o.ret != none && (h.deadline == 0 || tl.Events[o.ret].Time < h.deadline)
-	} else if h.stale > 0 {
+	} else if h.stale > 0 && (!tl.external || !h.left) {
 		x.acquire = h.resume
 	}
+	if inconclusive {
+		x.acquire = none
+	}
 	log.extensions = append(log.extensions, x)
-	if o.outcome() != history.OK {
+	refused := o.outcome() == history.Fail && !inconclusive
+	switch {
+	case tl.external && refused:
+		tl.endAt(h, now, EndsLost)
+	case !tl.external && o.outcome() != history.OK:
 		tl.endAt(h, now, EndsLost)
 		h.lost = true
 	}

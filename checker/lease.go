@@ -126,6 +126,9 @@ func (tl *Timeline) earlyAnswers(log *lockLog, options Options, f *findings) (le
 // acquire, or the deadline that was stated with it. It is not known where neither is on record.
 func (tl *Timeline) leaseEnd(c *claim, options Options) (time.Duration, bool) {
 	o := &tl.operations[c.acquire]
+	if tl.external && tl.Events[o.ret].Assumed { // it follows renewals and the leases of single calls
+		return c.deadline, true
+	}
 	if options.Guarantees.Leased && tl.Header.Lease > 0 {
 		return tl.Events[o.call].Time + tl.Header.Lease, true
 	}

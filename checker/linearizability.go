@@ -24,6 +24,9 @@ func (tl *Timeline) judgeLinearizability(options Options, f *findings) Verdict {
 	if tl.observedOnly() {
 		return tl.observedLinearizability(f)
 	}
+	if tl.hasAssumedLeases() {
+		return assumedLeaseModel(options.Guarantees).judge(tl, options, f)
+	}
 	l := &linearizer{tl: tl, options: options, f: f, explained: tl.explainedRefusals()}
 	var doubt *Verdict
 	grants := 0

@@ -11,7 +11,6 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/internal/model"
 	"github.com/picklock-dev/picklock/checker/linearizability"
 	"github.com/picklock-dev/picklock/internal/base/porcupinepage"
@@ -41,7 +40,10 @@ var namedModels = []Model{
 	{Name: "semaphore", Permits: 2},
 	{Name: leaseModel, Guarantees: Guarantees{Reentrant: true, Leased: true}},
 	{Name: "takeover", Guarantees: Guarantees{Reentrant: true, Leased: true}, spec: model.Model{Takeover: true}},
-	{Name: "timed-lease", Guarantees: Guarantees{Reentrant: true, Leased: true}, spec: model.Model{Timed: true}},
+	{
+		Name: "timed-lease", Guarantees: Guarantees{Reentrant: true, Leased: true},
+		spec: model.Model{Leased: true, Punctual: true},
+	},
 }
 
 // ParseModel looks up a model such as "mutex", "reentrant:2" or "semaphore:3".
@@ -78,7 +80,18 @@ func (m Model) Check(tl *Timeline, options Options) []Verdict {
 		verdicts[i] = tl.judge(&propertyJudge{property: Linearizability, judge: m.judge}, options.withDefaults(), &findings{})
 		verdicts[i].Property = Linearizability
 	}
+	if tl.external {
+		m.forHistory(tl, options).overruleByModel(tl, options, verdicts)
+	}
 	return verdicts
+}
+
+// forHistory gives a derived model its specification, if it is that of a lease.
+func (m Model) forHistory(tl *Timeline, options Options) Model {
+	if m.derived() && tl.hasAssumedLeases() {
+		return assumedLeaseModel(options.Guarantees)
+	}
+	return m
 }
 
 // maxModelOperations bounds what Porcupine checks or draws of one lock under a named model.
@@ -128,7 +141,7 @@ func (m Model) judge(tl *Timeline, options Options, f *findings) Verdict {
 func (m Model) history(p *phrasing) *model.History {
 	tl := p.tl
 	h := &model.History{Model: m.spec, Steps: p.history().Steps, Detail: tl.detail}
-	if m.derived() {
+	if m.derived() && !m.spec.Leased {
 		if tl.Header.Permits > 1 {
 			h.Model.Permits = tl.Header.Permits
 		} else if p.lock.Exclusive {
@@ -144,19 +157,30 @@ func (m Model) history(p *phrasing) *model.History {
 	for i := range h.Steps {
 		x := &h.Steps[i]
 		x.Hold, x.Owners = 0, replaced[x.ID]
-		x.Lenient = x.Lenient && (x.Return == linearizability.None || tl.operations[x.ID].again)
+		x.Lenient = x.Lenient && (m.derived() || x.Return == linearizability.None || tl.operations[x.ID].again)
+	}
+	if m.spec.Leased {
+		h.Steps = append(h.Steps, m.leaseSteps(tl, p.log)...)
+		slices.SortFunc(h.Steps, func(x, y linearizability.Step) int { return x.Call - y.Call })
 	}
 	return h
 }
 
-func (tl *Timeline) detail(id int) (d model.Detail) {
-	if id == none {
-		return d
+func (tl *Timeline) detail(x *linearizability.Step) model.Detail {
+	if x.Call >= len(tl.Events) { // an expiry after the end
+		return model.Detail{}
 	}
-	o := &tl.operations[id]
-	d = model.Detail{Token: o.token, Called: tl.Events[o.call].Time, Lease: tl.Header.Lease}
-	if o.outcome() != history.Info {
-		e := &tl.Events[o.ret]
+	call := &tl.Events[x.Call]
+	d := model.Detail{Called: call.Time, Lease: cmp.Or(call.Lease, tl.Header.Lease)}
+	if x.ID != none {
+		o := &tl.operations[x.ID]
+		d.Token, d.HasToken = o.token, tl.hasToken(o)
+	}
+	if x.Return != linearizability.None {
+		e := &tl.Events[x.Return]
+		if !e.Assumed || cmp.Or(e.Lease, d.Lease) == 0 {
+			d.Deadline = e.Deadline
+		}
 		d.Returned, d.Lease = e.Time, cmp.Or(e.Lease, d.Lease, max(e.Deadline-d.Called, 0))
 	}
 	return d
@@ -176,14 +200,19 @@ func (m Model) accuse(l *linearizer, log *lockLog, h *model.History, found model
 		linearizability.Refuse:  {KindIllegalRefusal, "was refused"},
 		linearizability.Release: {KindIllegalRelease, "released"},
 		linearizability.Deny:    {KindIllegalDenial, "failed to release"},
+		model.Renew:             {KindLostExtended, "renewed"},
 	}[x.Action]
 	at, token, client := tl.Events[x.Return].Time, "", int(x.Client)
-	if n := tl.detail(x.ID).Token; m.spec.Fenced && n != 0 {
-		token = fmt.Sprintf(" with token %d", n)
+	if d := tl.detail(x); m.spec.Fenced && d.HasToken {
+		token = fmt.Sprintf(" with token %d", d.Token)
+	}
+	state := m.describe(tl, found.State)
+	if found.State.ExpiredBy(tl.Events[x.Call].Time) {
+		state = "free, since the last lease had expired"
 	}
 	l.f.add(Violation{Kind: what.kind, Key: log.key, From: at, To: at},
 		append(tl.since(h.Steps, x, states), x.Call, x.Return), append([]int{client}, except(holdersIn(states), client)...),
-		"%s %s %s%s at %s although it was %s", tl.name(client), what.verb, log.key, token, at, m.describe(tl, found.State))
+		"%s %s %s%s at %s although it was %s", tl.name(client), what.verb, log.key, token, at, state)
 }
 
 func (m Model) describe(tl *Timeline, s model.State) string {
@@ -196,7 +225,7 @@ func (m Model) describe(tl *Timeline, s model.State) string {
 	if s.Count > 1 {
 		text += fmt.Sprintf(", hold count %d", s.Count)
 	}
-	if m.spec.Fenced {
+	if s.AnyToken {
 		text += fmt.Sprintf(", highest token %d", s.Highest)
 	}
 	return text
@@ -213,6 +242,7 @@ func (m Model) WritePage(w io.Writer, tl *Timeline, options Options, lock string
 	if complete = len(log.operations) <= maxModelOperations; !complete {
 		last = tl.operations[log.operations[maxModelOperations]].call - 1
 	}
+	m = m.forHistory(tl, options)
 	spec, operations, exhausted := m.history(tl.phrase(log, options, tl.explainedRefusals())).Porcupine(last)
 	result, info := porcupine.CheckOperationsVerbose(spec.ToModel(), operations, 0)
 	if exhausted() && result != porcupine.Ok {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"github.com/picklock-dev/picklock/checker/internal/model"
 	"github.com/picklock-dev/picklock/checker/linearizability"
 	"github.com/picklock-dev/picklock/internal/base/porcupinepage"
 )
@@ -79,7 +80,7 @@ func (tl *Timeline) describe(x *linearizability.Step) string {
 	words := [...]string{
 		linearizability.Acquire: "acquire ok", linearizability.Refuse: "acquire refused",
 		linearizability.Release: "release ok", linearizability.Deny: "release: not the owner",
-		linearizability.Expire: "a lease ends",
+		linearizability.Expire: "a lease ends", model.Renew: "renewal ok",
 	}[x.Action]
 	if x.Action == linearizability.Expire {
 		return words

@@ -74,11 +74,12 @@ func (o *operation) failInconclusively() {
 	}
 }
 
-// client is one process.
+// client is one process, or one owner; see holderOf.
 type client struct {
 	process int
 	node    string
 	owner   string
+	isOwner bool
 	first   int // position of its first event
 	crashed int // position of its crash, none if it lived
 	open    int // its open operation, none between calls
@@ -120,6 +121,9 @@ type Timeline struct {
 	numbers      history.Processes[int] // of clients, plus one
 	byNode       map[string]*machine
 	byOwner      map[string][]int
+	ownerClients map[string]int   // see holderOf
+	external     bool             // see history.History.External
+	notices      map[string][]int // by key: positions of the reports of a renewal or a loss
 	operations   []operation
 	at           []int32 // see operationAt
 	cause        []int32 // see causeOf
@@ -178,8 +182,13 @@ func NewTimeline(h *history.History) *Timeline {
 		byKey:      make(map[string]int),
 		at:         make([]int32, len(h.Events)),
 		cause:      make([]int32, len(h.Events)),
+		notices:    make(map[string][]int),
+		external:   h.External(),
 		healed:     none,
 		end:        none,
+	}
+	if h.Header.OwnersAreClients {
+		tl.ownerClients = make(map[string]int)
 	}
 	for i := range h.Events {
 		tl.at[i], tl.cause[i] = none, none
@@ -336,6 +345,7 @@ func (tl *Timeline) lockOf(key string) int {
 // clientEvent pairs calls with returns.
 func (tl *Timeline) clientEvent(i int, e *history.Event) {
 	c := tl.clientOf(i, e)
+	holder := tl.holderOf(c, e)
 	p := &tl.clients[c]
 	switch {
 	case e.F == history.Crash:
@@ -344,9 +354,11 @@ func (tl *Timeline) clientEvent(i int, e *history.Event) {
 	case p.crashed != none:
 	case e.F == history.Lead || e.F == history.StepDown:
 		tl.leads = append(tl.leads, i)
+	case e.F == history.Renew || e.F == history.Lost:
+		tl.notices[e.Key] = append(tl.notices[e.Key], i)
 	case e.StandsAlone():
 	case e.Type == history.Invoke:
-		tl.call(i, e, c)
+		tl.call(i, e, c, holder)
 	default:
 		tl.at[i] = int32(p.open)
 		o := &tl.operations[p.open]
@@ -369,9 +381,9 @@ func (tl *Timeline) clientEvent(i int, e *history.Event) {
 }
 
 // call opens an operation.
-func (tl *Timeline) call(i int, e *history.Event, c int) {
+func (tl *Timeline) call(i int, e *history.Event, c, holder int) {
 	o := operation{
-		word: placeOf(operationWords[:], e.F), lock: none, client: c, call: i, ret: none,
+		word: placeOf(operationWords[:], e.F), lock: none, client: holder, call: i, ret: none,
 		result: placeOf(outcomeWords[:], history.Info), token: e.Token, timed: e.Wait > 0, claim: none,
 		served: none,
 	}
@@ -541,6 +553,9 @@ func (tl *Timeline) Name(process int) string {
 // after a crash of the machine is c1 (restarted).
 func (tl *Timeline) name(c int) string {
 	p := &tl.clients[c]
+	if p.isOwner {
+		return p.owner
+	}
 	if p.node == "" {
 		return fmt.Sprintf("process %d", p.process)
 	}

@@ -72,7 +72,9 @@ func (tl *Timeline) insideHolds(log *lockLog, f *findings) {
 			continue
 		}
 		c := &log.claims[o.claim]
-		if o.token == 0 || c.token == 0 || o.token == c.token {
+		// A delayed renewal of another thread may have met this acquire's new hold, and not the one that it seems to resume.
+		resumed := tl.Header.OwnersAreClients && c.start.position > o.call
+		if resumed || o.token == 0 || c.token == 0 || o.token == c.token {
 			continue
 		}
 		v := Violation{Kind: KindTokenChanged, Key: log.key, From: c.start.time, To: tl.Events[o.ret].Time}
@@ -82,12 +84,17 @@ func (tl *Timeline) insideHolds(log *lockLog, f *findings) {
 	}
 }
 
+// hasToken reports whether an acquire got a token. In a re-entry, 0 is taken for a field that was not filled in.
+func (tl *Timeline) hasToken(o *operation) bool {
+	return o.token != 0 || o.ret != none && o.before == 0 && tl.Events[o.ret].ZeroToken
+}
+
 // tokensOf lists the holds with a token in the order of the calls of their acquires.
 func (tl *Timeline) tokensOf(log *lockLog) []grantedToken {
 	var grants []grantedToken
 	for i := range log.claims {
 		c := &log.claims[i]
-		if o := &tl.operations[c.acquire]; c.token != 0 && c.start.position == o.ret {
+		if o := &tl.operations[c.acquire]; tl.hasToken(o) && c.start.position == o.ret {
 			g := grantedToken{claim: c, call: o.call, ret: o.ret}
 			if tl.Header.Opaque && c.deadline != 0 && !c.empty() && len(tl.earlyEnds) == 0 {
 				g.call = o.ret // it was still valid then, so no later grant can have returned before
@@ -122,11 +129,19 @@ func (tl *Timeline) acrossHolds(log *lockLog, grants []grantedToken, f *findings
 			if highest != nil && highest.claim.token > g.claim.token {
 				tl.tokenViolation(log, KindTokenFell, highest.claim, g.claim, f)
 			}
-		} else if same.claim.client != g.claim.client || !same.claim.ending.byItself() {
+		} else if same.claim.client != g.claim.client || !tl.mayContinue(same.claim, g.claim) {
 			// Else it may be the same hold on the server: the client took it as ended before the server did.
 			tl.tokenViolation(log, KindTokenReused, same.claim, g.claim, f)
 		}
 	}
+}
+
+// mayContinue reports whether two claims of one client can be one hold on the server. The lock of another program may
+// re-enter what a failed release or a call of unknown outcome has left there, unless a rival has had it since.
+func (tl *Timeline) mayContinue(first, next *claim) bool {
+	o := &tl.operations[next.acquire]
+	return first.ending.byItself() ||
+		tl.external && tl.heldBefore(o) && tl.intervening(tl.locks[o.lock], &tl.operations[first.acquire], o.call) == nil
 }
 
 // unknownTokens finds the writes whose token no acquire of the lock that guards the resource had been given by then,

@@ -119,8 +119,11 @@ type Event struct {
 	// Answer is the result of a query.
 	Answer bool `json:"answer,omitzero"`
 	// Inconclusive says that a failed call, which had no effect, also says nothing about the state of the lock or the
-	// register. Its connection may have been refused, for example.
+	// register. Its connection may have been refused, for example. A successful renewal is inconclusive if it was for
+	// several holds, of which this one may have expired before.
 	Inconclusive bool `json:"inconclusive,omitzero"`
+	// ZeroToken says that a successful acquire got the token 0, which Token cannot tell from none.
+	ZeroToken bool `json:"zero_token,omitzero"`
 	// Lease is that of a successful acquire, where it is not the lease of the header. An invocation has it if the call
 	// asks for a lease of its own.
 	Lease time.Duration `json:"own_lease,omitzero"`

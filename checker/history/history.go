@@ -28,6 +28,8 @@ type Header struct {
 	ServerOnly bool `json:"server_only,omitzero"`
 	// Opaque says that the lock's data on the server was not interpreted, as for every user-supplied lock.
 	Opaque bool `json:"opaque,omitzero"`
+	// OwnersAreClients says that events with the same Owner are those of one client, whatever their processes.
+	OwnersAreClients bool `json:"owners_are_clients,omitzero"`
 	// Guest says that the code under test is in another language than Go.
 	Guest bool `json:"guest,omitzero"`
 	// Renews and Replicated are the declared guarantees that decide how long a client may rely on a hold.

@@ -65,6 +65,9 @@ func TestReadersIgnoreEncodingAndSpacing(t *testing.T) {
 	long.ForChange(t)
 	readHistory := func(name string) (any, error) {
 		r, _, err := cli.ReadRecording(nil, name, foreign.Auto)
+		if err == nil { // without the line of each event, which blank lines change
+			r = &foreign.Recording{History: r.History, Format: r.Format, Object: r.Object, Assumed: r.Assumed}
+		}
 		return r, err
 	}
 	stored := func(name string) string { return fixture(t, "stored/f77446a/"+name) }

@@ -3,7 +3,6 @@ package model
 
 import (
 	"encoding/binary"
-	"math"
 	"slices"
 	"time"
 
@@ -17,24 +16,26 @@ type Model struct {
 	Anonymous bool  // any client can release
 	Fenced    bool  // tokens rise between holds and stay equal within one
 	Takeover  bool  // an acquire can replace the hold of one of its Owners
-	Timed     bool  // a hold expires one lease after its acquire took effect
+	Leased    bool  // a hold can expire one lease after its latest acquire or renewal took effect
+	Punctual  bool  // it expires exactly then
 }
 
 // Detail is what some models need to know about an operation beyond its step.
 type Detail struct {
-	Token                   int64 // 0 = unknown
+	Token                   int64
+	HasToken                bool
 	Called, Returned, Lease time.Duration
+	Deadline                time.Duration // as the lock stated it; 0 = none
 }
 
 // State is the state of any model. It is comparable.
 type State struct {
 	linearizability.State
-	Token, Highest int64
-	permits        string // the sorted holders, four bytes each
-
-	// The hold began between from and until, and no later operation takes effect before now. All constraints are lower
-	// bounds on differences of times, so if any times fit, the earliest do.
-	lease, from, until, now time.Duration
+	Highest      int64 // of the tokens so far, if AnyToken is set
+	AnyToken     bool
+	holdHasToken bool
+	permits      string // the sorted holders, four bytes each
+	timing
 }
 
 var free = State{State: linearizability.Free}
@@ -55,10 +56,13 @@ func (m Model) next(s State, x *linearizability.Step, d Detail) (states []State)
 	o := x.Operation
 	o.Lenient = false
 	if x.Return == linearizability.None {
-		d.Returned = math.MaxInt64
+		d.Returned = never
 	}
-	if m.Timed {
-		states = m.timed(s, o, d)
+	if m.Leased {
+		states = m.nextWithLease(s, o, d, x.Lenient && x.Return != linearizability.None)
+		if x.Return != linearizability.None {
+			return states
+		}
 	} else if next, legal := m.step(s, o, d); legal {
 		states = []State{next}
 	}
@@ -83,10 +87,13 @@ func (m Model) step(s State, o linearizability.Operation, d Detail) (next State,
 	s.State, legal = linearizability.Lock{Exclusive: m.Levels > 0 && s.Count >= m.Levels}.Take(s.State, &o)
 	switch {
 	case s.Count == 0:
-		s.Token = 0
-	case m.Fenced && acquires && d.Token != 0 && d.Token != s.Token:
-		legal = legal && s.Token == 0 && d.Token > s.Highest
-		s.Token, s.Highest = d.Token, d.Token
+		s.holdHasToken = false
+	case !m.Fenced || !acquires || !d.HasToken:
+	case s.holdHasToken:
+		legal = legal && d.Token == s.Highest
+	default:
+		legal = legal && (!s.AnyToken || d.Token > s.Highest)
+		s.Highest, s.AnyToken, s.holdHasToken = d.Token, true, true
 	}
 	return s, legal
 }
@@ -103,27 +110,4 @@ func (m Model) semaphore(s State, o linearizability.Operation) (State, bool) {
 		return s, o.Action == linearizability.Refuse && full || o.Action == linearizability.Deny && !holds
 	}
 	return s, true
-}
-
-// timed takes a step both before and after the expiry of the current hold, where time allows.
-func (m Model) timed(s State, o linearizability.Operation, d Detail) (states []State) {
-	s.now, s.until = max(s.now, d.Called), min(s.until, d.Returned)
-	cases := []State{s}
-	if s.lease > 0 {
-		cases[0].from = max(s.from, s.now-s.lease+1)
-		cases = append(cases, State{State: linearizability.Free, now: max(s.now, s.from+min(s.lease, math.MaxInt64-s.from))})
-	}
-	for _, before := range cases {
-		next, legal := m.step(before, o, d)
-		switch {
-		case !legal || before.now > d.Returned || before.from > before.until:
-			continue
-		case o.Action == linearizability.Acquire:
-			next.lease, next.from, next.until = d.Lease, next.now, d.Returned
-		case next.Count == 0:
-			next.lease, next.from, next.until = 0, 0, 0
-		}
-		states = append(states, next)
-	}
-	return states
 }

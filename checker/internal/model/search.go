@@ -13,7 +13,7 @@ import (
 type History struct {
 	Model  Model
 	Steps  []linearizability.Step
-	Detail func(id int) Detail
+	Detail func(*linearizability.Step) Detail
 }
 
 // Answer is the result of a search. For an illegal history, Step is the first return that no linearization explains
@@ -29,6 +29,8 @@ const (
 	maxConfigurations = 50_000 // at one return
 	baseBudget        = 20_000_000
 	budgetPerStep     = 1000
+	slotsPerUnit      = 16 // skipping a pending step is that much cheaper than trying it
+	queuePerWidth     = 64
 	maxPorcupineSteps = 200_000
 )
 
@@ -46,32 +48,53 @@ type search struct {
 	pending []*linearizability.Step
 	current []configuration
 	budget  int
+	// width bounds current. Once the search has dropped a configuration it is incomplete, and can prove only legality.
+	width      int
+	incomplete bool
+	stepsLeft  map[int32]int // by client: those that are pending or not yet called
+	twins      []int         // by slot, see findTwins
 }
 
-// Check searches for a linearization. The history must have no Expire steps.
+// Check searches for a linearization. The steps are in the order of their calls, and only a leased model has Expire.
 func (h *History) Check() Answer {
 	if m := h.Model; m == (Model{}) || m == (Model{Levels: 1}) { // the specialized search copes with far more
 		a := (&linearizability.History{Lock: linearizability.Lock{Exclusive: m.Levels == 1}, Steps: h.Steps}).Check()
 		return Answer{a.Result, a.Step, State{State: append(a.States, linearizability.Free)[0]}}
 	}
+	// A narrow search finds most linearizations quickly.
+	budget := baseBudget + budgetPerStep*len(h.Steps)
+	for _, width := range []int{16, 256, maxConfigurations} {
+		s := search{History: h, budget: budget, width: width}
+		answer := s.run()
+		if answer.Result != linearizability.Unknown || s.budget < 0 {
+			return answer
+		}
+	}
+	return Answer{}
+}
+
+func (s *search) run() Answer {
+	h := s.History
+	s.current, s.stepsLeft = []configuration{{state: free}}, map[int32]int{}
 	var returns []*linearizability.Step
 	for i := range h.Steps {
+		s.stepsLeft[h.Steps[i].Client]++
 		if h.Steps[i].Return != linearizability.None {
 			returns = append(returns, &h.Steps[i])
 		}
 	}
 	slices.SortFunc(returns, func(a, b *linearizability.Step) int { return cmp.Compare(a.Return, b.Return) })
-	s := search{History: h, current: []configuration{{state: free}}, budget: baseBudget + budgetPerStep*len(h.Steps)}
 	called := 0
 	for _, x := range returns {
-		for ; called < len(h.Steps) && h.Steps[called].Call < x.Return; called++ {
+		for ; called < len(h.Steps) && h.Steps[called].Call <= x.Return; called++ {
 			s.pending = append(s.pending, &h.Steps[called])
 			for i := range s.current {
 				s.current[i].done += "0"
 			}
 		}
 		before := s.current[0].state
-		if !s.force(slices.Index(s.pending, x)) {
+		withinLimits := s.force(slices.Index(s.pending, x))
+		if !withinLimits || len(s.current) == 0 && s.incomplete {
 			return Answer{}
 		} else if len(s.current) == 0 {
 			return Answer{linearizability.Illegal, x, before}
@@ -83,19 +106,28 @@ func (h *History) Check() Answer {
 // force advances to the configurations in which a step has taken effect. It returns false at a limit.
 func (s *search) force(target int) bool {
 	var queue []configuration
+	returned := s.Detail(s.pending[target]).Returned
 	seen := map[configuration]bool{}
+	alike := map[configuration][]configuration{} // by outline
 	push := func(c configuration) {
-		if c = s.observe(c); !seen[c] {
-			queue, seen[c] = append(queue, c), true
+		c = s.observe(c)
+		if seen[c] {
+			return
+		}
+		seen[c] = true
+		if key := s.outline(c); !s.anyCovers(alike[key], c) {
+			queue, alike[key] = append(queue, c), append(alike[key], c)
 		}
 	}
 	for _, c := range s.current {
 		push(c)
 	}
 	s.current = nil
+	s.findTwins()
 	for head := 0; head < len(queue); head++ {
 		c := queue[head]
-		if s.budget -= len(s.pending); s.budget < 0 || len(queue) > maxConfigurations {
+		s.budget -= 1 + len(s.pending)/slotsPerUnit
+		if s.budget < 0 || len(queue) > maxConfigurations {
 			return false
 		}
 		if c.done[target] == '1' {
@@ -106,14 +138,21 @@ func (s *search) force(target int) bool {
 			if c.done[slot] == '1' || slot != target && !s.helps(c, slot) {
 				continue
 			}
-			for _, next := range s.Model.next(c.state, x, s.Detail(x.ID)) {
-				if next != c.state || x.Return != linearizability.None {
+			if slot != target && len(queue) > queuePerWidth*s.width {
+				s.incomplete = true
+				continue
+			}
+			s.budget--
+			for _, next := range s.Model.next(c.state, x, s.Detail(x)) {
+				if next.now <= returned && (next != c.state || x.Return != linearizability.None) {
 					push(configuration{next, c.with(slot)})
 				}
 			}
 		}
 	}
+	s.stepsLeft[s.pending[target].Client]--
 	s.pending = slices.Delete(s.pending, target, target+1)
+	s.prune()
 	return true
 }
 
@@ -121,28 +160,11 @@ func (s *search) force(target int) bool {
 func (s *search) observe(c configuration) configuration {
 	for slot, x := range s.pending {
 		if c.done[slot] == '0' && (x.Action == linearizability.Refuse || x.Action == linearizability.Deny) &&
-			slices.Contains(s.Model.next(c.state, x, s.Detail(x.ID)), c.state) {
+			slices.Contains(s.Model.next(c.state, x, s.Detail(x)), c.state) {
 			c.done = c.with(slot)
 		}
 	}
 	return c
-}
-
-// helps reports whether taking a step before it is forced can make another one legal.
-func (s *search) helps(c configuration, slot int) bool {
-	m, x := s.Model, s.pending[slot]
-	helps := x.Action != linearizability.Acquire || m.Timed || m.Takeover
-	for i, y := range s.pending {
-		same := m.Anonymous || x.Client == y.Client
-		switch {
-		case c.done[i] == '1':
-		case m.Anonymous && i < slot && x.Action == y.Action && max(x.Return, y.Return) == linearizability.None:
-			return false // an earlier call of unknown outcome does the same
-		case y.Action == linearizability.Refuse, y.Action == linearizability.Release && same:
-			helps = true
-		}
-	}
-	return helps
 }
 
 // Porcupine returns the history up to a position in Porcupine's terms. After a limit no step is legal any more, and
@@ -158,7 +180,7 @@ func (h *History) Porcupine(
 			return nil
 		}
 		x := input.(*linearizability.Step)
-		for _, next := range h.Model.next(state.(State), x, h.Detail(x.ID)) {
+		for _, next := range h.Model.next(state.(State), x, h.Detail(x)) {
 			states = append(states, next)
 		}
 		return states

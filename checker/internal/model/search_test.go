@@ -13,7 +13,7 @@ import (
 func randomHistory(m Model, random *rand.Rand) *History {
 	h := &History{Model: m}
 	var details []Detail
-	h.Detail = func(id int) Detail { return details[id] }
+	h.Detail = func(x *linearizability.Step) Detail { return details[x.ID] }
 	open := map[int32]int{}
 	for position := range 4 + random.IntN(12) {
 		client := random.Int32N(3)
@@ -22,15 +22,21 @@ func randomHistory(m Model, random *rand.Rand) *History {
 			if x := &h.Steps[id]; random.IntN(4) > 0 {
 				x.Return, x.Lenient, details[id].Returned = position, false, time.Duration(position)
 				details[id].Token = random.Int64N(4)
-				x.Action += linearizability.Action(random.IntN(4) / 3) // refused
+				details[id].HasToken = random.IntN(4) > 0
+				if x.Action != Renew {
+					x.Action += linearizability.Action(random.IntN(4) / 3) // refused
+				}
 			}
 			continue
 		}
 		x := linearizability.Step{ID: len(h.Steps), Call: position, Return: linearizability.None}
 		x.Client, x.Lenient, x.Owners = client, true, []int32{random.Int32N(6)}
 		x.Action = linearizability.Release * linearizability.Action(random.IntN(5)/3)
+		if m.Leased && random.IntN(5) == 0 {
+			x.Action = Renew
+		}
 		open[client], h.Steps = x.ID, append(h.Steps, x)
-		details = append(details, Detail{Called: time.Duration(position), Lease: 4})
+		details = append(details, Detail{Called: time.Duration(position), Lease: 2 << random.IntN(2)})
 	}
 	return h
 }
@@ -46,7 +52,9 @@ func TestSearchAgreesWithPorcupine(t *testing.T) {
 		{Fenced: true},
 		{Permits: 2},
 		{Takeover: true},
-		{Timed: true},
+		{Leased: true},
+		{Leased: true, Levels: 1},
+		{Leased: true, Punctual: true},
 	} {
 		random, legal := rand.New(rand.NewPCG(1, 1)), 0
 		for range histories {

@@ -8,10 +8,12 @@ import (
 )
 
 const (
-	noLease    = "no lease is known: a hold lasts until it is released or reported lost"
-	noTimes    = "no times are known: events are shown a millisecond apart, in the order of the file"
-	ignoredKey = "line %d: the unknown key %.60q is ignored"
-	oneLock    = "all operations without a key are on one lock, named " + DefaultLock
+	noLease         = "no lease is known: a hold lasts until it is released or reported lost"
+	noTimes         = "no times are known: events are shown a millisecond apart, in the order of the file"
+	ignoredKey      = "line %d: the unknown key %.60q is ignored"
+	separateClients = "each process is a separate client"
+	separateThreads = separateClients + ", although some name the same owner"
+	oneLock         = "all operations without a key are on one lock, named " + DefaultLock
 )
 
 // newRecording adds the assumptions that do not depend on the format.
@@ -33,7 +35,7 @@ func newRecording(h history.History, format Format, assumed []string) *Recording
 	leased, shared := h.Header.Lease != 0, false
 	for i := range h.Events {
 		e := &h.Events[i]
-		if leased = leased || e.Deadline != 0; !e.ByClient() {
+		if leased = leased || e.Deadline != 0 || e.Lease > 0; !e.ByClient() {
 			continue
 		}
 		if e.Owner != "" {
@@ -52,10 +54,10 @@ func newRecording(h history.History, format Format, assumed []string) *Recording
 	if r.Object == Lock && !leased {
 		assume(noLease)
 	}
-	if shared {
-		assume("each process is a separate client, although some name the same owner")
+	if shared && !h.Header.OwnersAreClients {
+		assume(separateThreads)
 	} else if len(owners) == 0 {
-		assume("each process is a separate client")
+		assume(separateClients)
 	}
 	return r
 }

@@ -17,7 +17,11 @@ type entry struct {
 	value          *value   // as written; only while the entry is being added
 	unknown        []string // keys that mean nothing here
 	pair           bool     // the value is a pair
-	classified     bool     // the file says whether a failure is inconclusive
+	zeroToken      bool     // the file gives the token 0
+	name           string   // see origin
+	namedKey       bool     // see origin
+	leases         []unreadLease
+	classified     bool // the file says whether a failure is inconclusive
 }
 
 // newEntry reads the known fields of an operation. Test suites add others, which are ignored.
@@ -82,6 +86,9 @@ func (e *entry) set(name string, v *value) (want string) {
 		e.indexed = v.kind != null
 	case "time":
 		e.timed = v.kind != null
+	case "token":
+		token, whole := v.integer()
+		e.zeroToken = whole && token == 0
 	case inconclusiveKey:
 		e.classified = v.kind == boolean
 	}
@@ -92,6 +99,7 @@ func (e *entry) set(name string, v *value) (want string) {
 	// A test suite may use the name of one of our newer fields for something else.
 	if !field.IsValid() || want != "" && !slices.Contains(baseColumns, name) {
 		e.unknown = append(e.unknown, name)
+		e.noteLease(name, v)
 		return ""
 	}
 	return want

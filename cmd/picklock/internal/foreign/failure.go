@@ -13,22 +13,28 @@ import (
 const (
 	inconclusiveKey = "inconclusive"
 
-	failedCall = "a try or a release that fails with an error had no effect, and says nothing about the holder; " +
-		"--refusal names the errors that do"
+	failedCall = "a try, a renewal or a release that fails with an error had no effect, and says nothing about " +
+		"the holder; --refusal names the errors that do"
 	failedCAS = "a failed cas had no effect, and says nothing about the value; " +
 		"--refusal cas reads it as a comparison that failed"
-	failedRenewal = "a hold ends for its client when a renewal does not succeed"
+	failedRenewal = "a hold ends for its client when a renewal is refused"
 )
 
 // failedWithError reports whether e would be a refusal by the lock if it had no error.
 func failedWithError(e *history.Event) bool {
-	return e.Type == history.Fail && e.Error != "" && (e.F == history.TryAcquire || e.F == history.Release)
+	return e.Type == history.Fail && e.Error != "" &&
+		(e.F == history.TryAcquire || e.F == history.Release || e.F == history.Extend)
+}
+
+// isDoubtfulRenewal reports whether a renewal has returned neither a success nor a refusal.
+func isDoubtfulRenewal(e *history.Event) bool {
+	return e.F == history.Extend && (e.Type == history.Info || e.Type == history.Fail && e.Inconclusive)
 }
 
 // classifyFailure marks a return that failed, unless it is certainly a refusal.
 func (m *importer) classifyFailure(e *entry) {
 	switch {
-	case e.F == history.Extend && e.Type != history.OK:
+	case e.F == history.Extend && e.Type == history.Fail && e.Error == "":
 		m.assume(failedRenewal)
 	case e.classified:
 	case failedWithError(&e.Event):
@@ -52,12 +58,12 @@ func (r *Recording) SetRefusals(words []string) {
 	matches, left := make([]int, len(words)), map[bool]bool{} // left is by whether the call is a cas
 	for i := range r.Events {
 		e := &r.Events[i]
-		if e.Type != history.Fail || !e.Inconclusive {
+		if (e.Type != history.Fail || !e.Inconclusive) && !isDoubtfulRenewal(e) {
 			continue
 		}
 		for k, word := range words {
-			if f, _ := history.Operation(word); f == e.F || strings.Contains(strings.ToLower(e.Error), strings.ToLower(word)) {
-				e.Inconclusive = false
+			if operationNamed(word) == e.F || strings.Contains(strings.ToLower(e.Error), strings.ToLower(word)) {
+				e.Type, e.Inconclusive = history.Fail, false
 				matches[k]++
 			}
 		}

@@ -46,8 +46,10 @@ type Recording struct {
 	Format  Format
 	Object  Object
 	Assumed []string
-	// AmbiguousValue is set if the calls have no keys, and values that may be names of locks. It shows two of them.
-	AmbiguousValue string
+
+	origins      []origin // by position; nil in picklock's format
+	notes        valueNotes
+	unreadLeases []unreadLease
 }
 
 // sniffed is how many bytes decide the format.

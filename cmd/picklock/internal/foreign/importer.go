@@ -31,7 +31,7 @@ type importer struct {
 	assumed []string
 	keys    []string // unknown ones that were noted
 	ignored []history.Ignored
-	values  valueUse
+	notes   valueNotes
 }
 
 // tenure identifies a process's hold of a lock.
@@ -227,7 +227,6 @@ func (m *importer) object(e *entry) {
 		return
 	}
 	m.readValue(e, nil)
-	m.values.add(e)
 	if e.Key == "" {
 		e.Key = DefaultLock
 		m.assume(oneLock)
@@ -250,8 +249,14 @@ func (m *importer) returned(e, call *entry) error {
 	m.classifyFailure(e)
 	if locks(e.F) {
 		m.readValue(e, call)
-		if e.Key != "" && e.Key != call.Key {
+		if e.pair && call.pair && e.Key == "" && e.name != call.Key {
+			e.Key = e.name
 			return e.otherKey(call)
+		}
+		e.ZeroToken = e.ZeroToken || e.zeroToken && e.Token == 0 && acquires(e.F) && e.Type == history.OK
+		if e.name != "" && e.name != call.Key {
+			m.notes.receipt = cmp.Or(m.notes.receipt, fmt.Sprintf(ignoredReceipt, e.line, visible.Short(e.name)))
+			m.noteOnce("receipt", m.notes.receipt)
 		}
 	}
 	e.Key = call.Key
@@ -269,12 +274,17 @@ func (m *importer) recording() (*Recording, error) {
 	m.splitRegisters()
 	h := history.History{Events: make([]history.Event, len(m.entries)), Ignored: m.ignored}
 	h.Header.Schema = history.Schema
+	origins := make([]origin, len(m.entries))
+	var leases []unreadLease
 	for i, e := range m.entries {
 		h.Events[i] = e.Event
+		origins[i] = origin{e.line, e.name, e.namedKey}
+		leases = append(leases, e.leases...)
 	}
 	m.entries = nil
 	r := newRecording(h, m.format, m.assumed)
-	r.AmbiguousValue = m.values.ambiguous()
+	r.origins, r.notes, r.unreadLeases = origins, m.notes, leases
+	r.redeemReceipts()
 	return r, h.Validate()
 }
 

@@ -1,42 +1,122 @@
 package foreign
 
 import (
+	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
-// SupplyLease sets the lease of a history that has none, and reports whether it did. A hold without a deadline then
-// expires one lease after its acquire was called, since no server starts counting earlier.
-func (r *Recording) SupplyLease(lease time.Duration) bool {
-	if r.Header.Lease != 0 || lease <= 0 {
-		return false
+const (
+	leaseBegins = "a lease begins when its acquire or renewal takes effect; the client relies on it for one lease " +
+		"from the start of that call"
+	inheritedLease = "a renewal without a lease of its own has that of its hold"
+	partlyLeased   = "a hold without a lease lasts until it is released or reported lost"
+)
+
+// reliance follows the calls by which one client sets the lease of one lock.
+type reliance struct {
+	lease  time.Duration // that it asked for last
+	open   []*call
+	latest *call // of those that have succeeded
+}
+
+// supplyLeases gives each acquire and renewal its lease, and each success without a deadline the one that its client
+// can rely on. No server starts counting before the call.
+func (in *interpretation) supplyLeases() {
+	if in.Header.Lease != 0 && in.Lease > 0 && in.Header.Lease != in.Lease {
+		in.assume(fmt.Sprintf("the file's lease of %v overrides --lease", in.Header.Lease))
 	}
-	r.Header.Lease = lease
-	r.Assumed = slices.DeleteFunc(r.Assumed, func(assumed string) bool { return assumed == noLease })
-	called := make(map[int]time.Duration) // by process: when its open call was made
-	supplied := false
-	for i := range r.Events {
-		e := &r.Events[i]
-		acquires := e.F == history.Acquire || e.F == history.TryAcquire || e.F == history.Extend
-		switch from, open := called[e.Process]; {
-		case e.Process < 0:
-		case e.Type == history.Invoke:
-			called[e.Process] = e.Time
-		case e.Deadline != 0:
-		case e.F == history.Renew && e.Type == history.Info:
-			e.Deadline, supplied = later(e.Time, lease), true
-		case acquires && e.Type == history.OK && open:
-			e.Deadline, supplied = later(from, lease), true
+	if !in.external && (in.Header.Lease != 0 || in.Lease == 0) || in.Header.Lease != 0 && !in.Leased {
+		return
+	}
+	in.Header.Lease = cmp.Or(in.Header.Lease, in.Lease)
+	if in.Header.Lease > 0 {
+		in.withdraw(noLease)
+	}
+	reliances := map[clientLock]*reliance{}
+	visit := func(step func(*reliance, *call)) func(*call) {
+		return func(c *call) {
+			if (acquires(c.F) || c.renews()) && !c.failed() {
+				hold := clientLock{in.clientOf(c), c.Key}
+				reliances[hold] = cmp.Or(reliances[hold], &reliance{})
+				step(reliances[hold], c)
+			}
 		}
 	}
-	if supplied {
-		const form = "a hold without a deadline expires %v after its acquire or its latest renewal was called"
-		r.Assumed = append(r.Assumed, fmt.Sprintf(form, lease))
+	in.replay(visit(in.supplyLease), visit(func(r *reliance, c *call) {
+		r.open = slices.DeleteFunc(r.open, func(other *call) bool { return other == c })
+		if c.succeeded() {
+			r.latest = c
+		}
+	}))
+	endless := func(c call) bool { return acquires(c.F) && c.succeeded() && c.result.Deadline == 0 }
+	if in.HasAssumedDeadlines() && slices.ContainsFunc(in.calls, endless) {
+		in.assume(partlyLeased)
 	}
-	return true
+}
+
+func (in *interpretation) supplyLease(r *reliance, c *call) {
+	own := c.ownLease()
+	switch {
+	case in.noExpiry:
+		own = math.MaxInt64
+	case own == 0 && c.renews() && r.lease > 0:
+		own = r.lease
+		in.assume(inheritedLease)
+	}
+	r.lease, c.Lease, c.result.Lease = own, own, own
+	lease := cmp.Or(own, in.Header.Lease)
+	if lease <= 0 {
+		return
+	}
+	if c.succeeded() && c.result.Deadline == 0 {
+		c.result.Deadline, c.result.Assumed = later(c.Time, lease), in.external
+		in.assume(leaseBegins)
+	}
+	// A shorter lease replaces a longer one as soon as the server gets it, and concurrent calls can arrive in any order.
+	shorten := func(granted *call, lease time.Duration) {
+		if in.external && granted != nil && granted.result.Assumed {
+			granted.result.Deadline = min(granted.result.Deadline, later(c.Time, lease))
+		}
+	}
+	shorten(r.latest, lease)
+	for _, other := range r.open {
+		shorten(other, lease)
+		shorten(c, cmp.Or(other.Lease, in.Header.Lease))
+	}
+	r.open = append(r.open, c)
+}
+
+// HasAssumedDeadlines reports whether Interpret has derived a deadline from a lease.
+func (r *Recording) HasAssumedDeadlines() bool { return slices.Contains(r.Assumed, leaseBegins) }
+
+// askAboutFailedRenewals finds a renewal after whose error the client may have given up its hold. With a lease that
+// does not matter, since the hold ends by itself.
+func (in *interpretation) askAboutFailedRenewals() {
+	if in.Lease > 0 || !slices.Contains(in.Assumed, noLease) {
+		return
+	}
+	var first *call
+	wentOn := map[clientLock]bool{} // a later renewal or release of the same hold has succeeded
+	for _, c := range slices.Backward(in.calls) {
+		switch hold := (clientLock{in.clientOf(&c), c.Key}); {
+		case c.succeeded() && !queries(c.F):
+			wentOn[hold] = !acquires(c.F)
+		case !isDoubtfulRenewal(c.result) || wentOn[hold]:
+		case in.givesUp:
+			c.result.Type, c.result.Inconclusive = history.Fail, false
+		default:
+			first = &c
+		}
+	}
+	if first != nil {
+		in.ask(in.where(first.end)+": the hold may have expired after this renewal did not succeed",
+			"pass --lease, or --refusal renew if the client then gives up", false, func(r *Reading) { r.givesUp = true })
+	}
 }
 
 // later adds without overflowing.

@@ -27,15 +27,15 @@ func TestSupplyLease(t *testing.T) {
 		told       string
 	}{
 		{"none", calls, 0, false, []time.Duration{0, 0, 0, 0, 77, 0, 0}, ""},
-		{"some", calls, 100, true, []time.Duration{0, 105, 112, 0, 77, 0, 0}, "expires 100ns after its acquire"},
+		{"some", calls, 100, true, []time.Duration{0, 105, 112, 0, 77, 0, 0}, "a lease begins"},
 		{
 			"longer than time lasts", calls, 1<<63 - 1, true,
 			[]time.Duration{0, 1<<63 - 1, 1<<63 - 1, 0, 77, 0, 0},
-			"expires",
+			"a lease begins",
 		},
 		{"on record", `{"schema":"picklock-history/1","lease":3,"lock":"job"}
 {"index":0,"time":5,"process":1,"node":"c1","type":"invoke","f":"acquire","key":"job"}
-`, 100, false, []time.Duration{0}, ""},
+`, 3, false, []time.Duration{0}, ""},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			r, err := foreign.Read(strings.NewReader(test.file), foreign.Auto)
@@ -43,7 +43,11 @@ func TestSupplyLease(t *testing.T) {
 				t.Fatal(err)
 			}
 			before := slices.Clone(r.Assumed)
-			if got := r.SupplyLease(test.lease); got != test.supplied {
+			r, _, err = r.Interpret(foreign.Reading{Lease: test.lease})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := r.HasAssumedDeadlines(); got != test.supplied {
 				t.Errorf("it supplies a lease: %t, want %t", got, test.supplied)
 			}
 			for i, want := range test.deadlines {
@@ -81,7 +85,10 @@ func TestSupplyLeaseJudged(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r.SupplyLease(lease)
+		r, _, err = r.Interpret(foreign.Reading{Lease: lease})
+		if err != nil {
+			t.Fatal(err)
+		}
 		v := checker.Check(&r.History, checker.Options{
 			Properties: []checker.Property{checker.MutualExclusion}, Guarantees: checker.Guarantees{Leased: true},
 		})[0]

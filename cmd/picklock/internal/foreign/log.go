@@ -15,14 +15,23 @@ var logged = regexp.MustCompile(`(?:^|jepsen\.(?:util|print)(?: -|:)?\s)\s*((?:\
 // outcomeWord marks a line that must not be skipped as the output of another logger.
 var outcomeWord = regexp.MustCompile(`\t:(invoke|ok|fail|info)\t`)
 
+// logLevel marks the first line of a logger's message. Its further lines, such as those of the test's map, can begin
+// like an operation, so after a message only a wholeOperation counts without the name of a logger.
+var (
+	logLevel       = regexp.MustCompile(`^[^a-z]*\b(TRACE|DEBUG|INFO|WARN|ERROR)\b`)
+	wholeOperation = regexp.MustCompile(`^(\d+|:nemesis)\s+:(invoke|ok|fail|info)\s`)
+)
+
 // readLog passes the operations in a Jepsen log to add: process, type, f, value and error.
 func readLog(in io.Reader, add func(*value, int) error) error {
 	lines, fields := bufio.NewScanner(in), bufio.NewReader(nil)
 	lines.Buffer(nil, maxRecord)
-	number := 1
+	number, hasMessages := 1, false
 	for ; lines.Scan(); number++ {
-		match := logged.FindStringSubmatch(strings.TrimSpace(lines.Text()))
-		if match == nil {
+		line := strings.TrimSpace(lines.Text())
+		match := logged.FindStringSubmatch(line)
+		hasMessages = hasMessages || logLevel.MatchString(line)
+		if match == nil || hasMessages && match[1] == line && !wholeOperation.MatchString(line) {
 			if outcomeWord.Match(lines.Bytes()) {
 				return fmt.Errorf("line %d: want a process number or :nemesis before the operation", number)
 			}

@@ -18,9 +18,22 @@ var renewals = []string{"renew", "refresh", "keepalive", "heartbeat", "prolong"}
 
 var separators = strings.NewReplacer("-", "", "_", "", " ", "")
 
+func namesRenewal(name string) bool {
+	return slices.Contains(renewals, separators.Replace(strings.ToLower(name)))
+}
+
+// operationNamed returns picklock's name for a call.
+func operationNamed(name string) string {
+	if namesRenewal(name) {
+		return history.Extend
+	}
+	f, _ := history.Operation(name)
+	return f
+}
+
 // nameOperation replaces the name of a client's operation by picklock's.
 func (m *importer) nameOperation(e *entry) {
-	if !slices.Contains(renewals, separators.Replace(strings.ToLower(e.F))) {
+	if !namesRenewal(e.F) {
 		e.F, _ = history.Operation(e.F)
 		return
 	}
@@ -39,5 +52,7 @@ func (m *importer) nameOperation(e *entry) {
 func locks(f string) bool {
 	return f == history.Acquire || f == history.TryAcquire || f == history.Release || f == history.Extend || queries(f)
 }
+
+func acquires(f string) bool { return f == history.Acquire || f == history.TryAcquire }
 
 func queries(f string) bool { return f == history.IsLocked || f == history.IsHeld }

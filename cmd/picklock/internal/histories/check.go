@@ -26,8 +26,9 @@ type checkCommand struct {
 	recorded.Checker
 	format                           foreign.Format
 	properties, guarantees, promises []string
-	refusals                         []string
-	model, output, trim, page, value string
+	refusals, values                 []string
+	model, output, trim, page        string
+	reading                          foreign.Reading
 	lease, unit                      time.Duration
 }
 
@@ -67,7 +68,12 @@ Exit codes, the first that applies to any file:
 		foreign.ParseTimeUnit)
 	flags.StringSliceVar(&c.refusals, "refusal", nil,
 		"`words` in the errors, or operations such as cas, that make a fail a refusal, with commas")
-	flags.StringVar(&c.value, "value", "", "`meaning` of the value of a call without a key: lock for its name, or ignore")
+	flags.StringSliceVar(&c.values, "value", nil,
+		"`meaning` of values: lock (its name, for a call without a key), token (in a grant) or ignore")
+	flags.StringVar(&c.reading.Client, "client", "",
+		"`unit` that holds a lock: process, owner, or worker for Jepsen's renumbered processes")
+	flags.StringVar(&c.reading.Renewal, "renewal", "",
+		"`holds` that a renewal extends: own, session (all of its client's) or holder (anyone's)")
 	flags.StringVar(&c.output, "result-format", "text", "`format` of the result: text, or json with a line per file")
 	flags.StringVar(&c.trim, "trim", "", "write the events that show the first violation to this `file`")
 	flags.StringVar(&c.page, "page", "", "write Porcupine's visualization to this HTML `file`")
@@ -76,21 +82,17 @@ Exit codes, the first that applies to any file:
 
 const guaranteeNames = "reentrant, fenced, leased, renewed, fair or notifies-loss"
 
-// The meanings that --value can give.
-const (
-	valueNamesLock = "lock"
-	valueIgnored   = "ignore"
-)
-
 // read validates the command line.
 func (c *checkCommand) read(args []string) (err error) {
-	switch c.output, c.value = strings.ToLower(c.output), strings.ToLower(c.value); {
+	if err := c.parseReading(); err != nil {
+		return err
+	}
+	c.output = strings.ToLower(c.output)
+	switch {
 	case len(args) == 0:
 		return cli.Usage("want at least one file, or - for standard input")
 	case c.output != "text" && c.output != "json":
 		return cli.Usage("--result-format %q: want text or json", c.output)
-	case c.value != "" && c.value != valueNamesLock && c.value != valueIgnored:
-		return cli.Usage("--value %q: want lock or ignore", c.value)
 	case slices.Contains(c.refusals, ""):
 		return cli.Usage("--refusal: want words such as not-held, and no empty one")
 	case c.lease < 0 || c.LivenessBound < 0:
@@ -187,40 +189,15 @@ func (c *checkCommand) check(stdin io.Reader, name string) (*checked, error) {
 		with.Guarantees = cmp.Or(with.Guarantees, recorded.Guarantees)
 		with.LivenessBound, with.Margin = cmp.Or(with.LivenessBound, recorded.LivenessBound), recorded.Margin
 	}
-	if r.SupplyLease(c.lease); c.lease > 0 && r.Header.Lease != c.lease {
-		r.Assumed = append(r.Assumed, fmt.Sprintf("the file's lease of %v overrides --lease", r.Header.Lease))
-	}
 	r.Header.Permits = cmp.Or(c.Model.Permits, r.Header.Permits)
 	r.SetRefusals(c.refusals)
 	with.UnrecordedFaults = r.Format != foreign.Picklock &&
 		!slices.ContainsFunc(r.Events, func(e history.Event) bool { return e.Process == history.ProcessFault })
-	result, err := c.checkLocks(name, r, with)
+	result, err := c.checkReadings(name, r, with)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	result.AssumedModel = c.model == ""
-	return result, nil
-}
-
-// checkLocks checks a recording whose values may name its locks. Without --value they are ignored, unless that is the
-// only reason for a violation.
-func (c *checkCommand) checkLocks(name string, r *foreign.Recording, with recorded.Checker) (*checked, error) {
-	if c.value == valueNamesLock {
-		named, err := r.WithLocksFromValues()
-		if err != nil {
-			return nil, fmt.Errorf("--value lock: %w", err)
-		}
-		return newChecked(name, named, with), nil
-	}
-	result := newChecked(name, r, with)
-	if c.value == valueIgnored || r.AmbiguousValue == "" || result.code() != cli.ExitViolation {
-		return result, nil
-	}
-	named, err := r.WithLocksFromValues()
-	if err == nil && newChecked(name, named, with).code() != cli.ExitViolation {
-		return nil, fmt.Errorf("%s may name different locks, and the verdict depends on that: "+
-			"pass --value lock if they do, or else --value ignore", r.AmbiguousValue)
-	}
 	return result, nil
 }
 

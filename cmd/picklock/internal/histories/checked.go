@@ -47,14 +47,15 @@ type unreadable struct {
 	Error string `json:"error"`
 }
 
-func newChecked(name string, r *foreign.Recording, with recorded.Checker) *checked {
+// newChecked checks r, which is a reading of file.
+func newChecked(name string, file, r *foreign.Recording, with recorded.Checker) *checked {
 	c := &checked{
-		File: name, Format: r.Format, Object: with.Object, Model: "owner", Events: len(r.Events), Keys: len(r.Locks()),
+		File: name, Format: r.Format, Object: with.Object, Model: "owner", Events: len(file.Events), Keys: len(r.Locks()),
 		Assumed: append([]string{}, r.Assumed...), Verdicts: with.Check(&r.History), history: &r.History, with: with,
 	}
 	clients, keys := map[int]bool{}, map[string]bool{}
-	for i := range r.Events {
-		if e := &r.Events[i]; e.Process >= 0 && e.Type == history.Invoke {
+	for i := range file.Events {
+		if e := &file.Events[i]; e.Process >= 0 && e.Type == history.Invoke {
 			c.Operations, clients[e.Process], keys[e.Key] = c.Operations+1, true, true
 		}
 	}

@@ -71,18 +71,22 @@ func (c Checker) Trim(h *history.History, p checker.Property, v checker.Violatio
 func group(h *history.History, v checker.Violation) (pinned []int, units [][]int) {
 	type holder struct {
 		process int
+		owner   string
 		key     string
 	}
 	tl, unitOf, held, latest := checker.NewTimeline(h), map[int]int{}, map[holder][]int{}, map[holder]int{}
 	for i := range h.Events {
 		e, call := &h.Events[i], tl.CallOf(i)
-		who := holder{e.Process, e.Key}
+		who := holder{process: e.Process, key: e.Key}
+		if h.Header.OwnersAreClients && e.Owner != "" {
+			who = holder{owner: e.Owner, key: e.Key}
+		}
 		unit, known := unitOf[call]
 		switch n := len(held[who]); {
 		case known && call != checker.None:
 		case e.F == history.Release && n > 0:
 			unit, held[who] = held[who][n-1], held[who][:n-1]
-		case e.StandsAlone() && latest[who] > 0:
+		case (e.StandsAlone() || e.F == history.Extend) && latest[who] > 0:
 			unit = latest[who] - 1
 		default:
 			unit, units = len(units), append(units, nil)

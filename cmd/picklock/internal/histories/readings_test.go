@@ -1,0 +1,63 @@
+package histories_test
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"testing"
+)
+
+func TestReadings(t *testing.T) {
+	for _, test := range []struct {
+		file, flags string
+		old, new    string // an edit of the file, as a regular expression and its replacement
+		code        int
+		output      string
+	}{
+		{"renewal-retried.edn", "", "", "", 1, "violated +mutual-exclusion"},
+		{"renewal-retried.edn", "", ", :error :conn-refused", "", 1, "violated +mutual-exclusion"},
+		{"renewal-retried.edn", "", ".*:time (12|40).*", "", 64, "line 4: .*--lease"},
+		{"renewal-retried.edn", "--refusal renew", ".*:time (12|40).*", "", 0, ""},
+		{"renewal-retried.edn", "--lease 3s", ".*:time (12|40).*", "", 1, "violated +mutual-exclusion"},
+		{"key-in-reply.edn", "", "", "", 0, "on 1 lock"},
+		{"key-in-reply.edn", "", ":time 1000000000", `$0, :value {:key "/lock/694d7"}`, 0, "on 1 lock"},
+		{"key-in-reply.edn", "", ".*:release.*", "", 1, "violated +mutual-exclusion"},
+		{"blocking-two-holders.edn", "--lease 2s", "", "", 1, "violated +linearizability"},
+		{"blocking-two-holders.edn", "--lease 300ms", "", "", 2, "holds +linearizability"},
+		{"renewed-correct.edn", "--lease 2s --model timed-lease", "", "", 0, ""},
+		{"renewed-correct.edn", "--lease 1s --model timed-lease", "", "", 1, "process 0 renewed lock"},
+		{"renewed-correct.edn", "--lease 1s --model lease", "", "", 0, ""},
+		{"own-lease.jsonl", "--lease 2s", "", "", 1, "violated +mutual-exclusion"},
+		{"own-lease.jsonl", "", "30000000000", "2000000000", 0, ""},
+		{"own-lease.jsonl", "--lease 2s", "own_lease", "ttl", 64, "line 1: .*--value ignore"},
+		{"own-lease.jsonl", "--lease 2s --value ignore", "own_lease", "ttl", 0, ""},
+		{"own-lease.jsonl", "--lease 30s", "own_lease", "ttl", 1, ""},
+		{"token-zero.edn", "--model fenced", "", "", 1, "violated +linearizability(?s:.*)violated +token-order"},
+		{"token-zero.edn", "--model fenced", ":token 7", ":token -1", 0, ""},
+		{"no-tokens-read.edn", "--model fenced", "", "", 2, "unknown +linearizability +line 2"},
+		{"no-tokens-read.edn", "--model fenced --value token", "", "", 1, "violated +token-order"},
+		{"keepalive-without-key.edn", "--lease 2s", "", "", 1, "violated +mutual-exclusion"},
+		{"keepalive-without-key.edn", "--lease 2s", "keepalive", "touch", 64, "line 3: .*--renewal own"},
+		{"watchdog-renewal.jsonl", "--lease 2s", "", "", 1, "violated +mutual-exclusion"},
+		{"watchdog-renewal.jsonl", "--lease 2s", `, "owner": "."`, "", 64, "line 3: .*--renewal holder"},
+		{"watchdog-renewal.jsonl", "--lease 2s --renewal holder", `, "owner": "."`, "", 1, "violated +mutual-exclusion"},
+		{"watchdog-renewal.jsonl", "--lease 2s --renewal own --client process", "", "", 0, ""},
+		{"jepsen.log", "", "", "", 0, "3 operations"},
+		{"jepsen.log", "", ":ok\t:release", ":okay\t:release", 64, "line 8"},
+		{"renumbered-release.edn", "--model mutex", "", "", 0, ""},
+		{"renumbered-release.edn", "--model mutex", ":process 2", ":process 77", 0, ""},
+		{"renumbered-release.edn", "--model mutex", ":info", ":fail", 1, "violated +release"},
+		{"renumbered-release.edn", "--model owner", "", "", 64, "line 3: .*--client worker"},
+		{"renumbered-release.edn", "--model owner --client worker", "", "", 0, ""},
+		{"renumbered-release.edn", "--model owner --client process", "", "", 1, "violated +release"},
+	} {
+		file, err := os.ReadFile(filepath.Join("testdata", test.file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		code, output := check(regexp.MustCompile(test.old).ReplaceAllString(string(file), test.new), test.flags)
+		if code != test.code || !regexp.MustCompile(test.output).MatchString(output) {
+			t.Errorf("%+v: got exit code %d and\n%s", test, code, output)
+		}
+	}
+}
