@@ -162,7 +162,8 @@ func (l *Locker) Acquire(ctx context.Context, name string) (impl.Hold, error) {
 	return l.core.Acquire(ctx, name)
 }
 
-// TryAcquire is like Acquire, but makes one attempt. The error matches ErrTaken only if Redis has said so.
+// TryAcquire is like Acquire, but does not wait. The error matches ErrTaken only if Redis has said so. A key that a
+// failed call of this Locker has left does not count: TryAcquire removes it, or returns another error.
 func (l *Locker) TryAcquire(ctx context.Context, name string) (impl.Hold, error) {
 	return l.core.TryAcquire(ctx, name)
 }

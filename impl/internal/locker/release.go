@@ -27,6 +27,13 @@ func (g *Grant) discard(name string) {
 	}
 }
 
+// WasHeld reports whether a caller has received the grant.
+func (g *Grant) WasHeld() bool {
+	g.mutex.Lock()
+	defer g.mutex.Unlock()
+	return g.held
+}
+
 // beginReleaseLocked ends the grant, unless that was done before. If it reports true, runRelease must follow.
 func (g *Grant) beginReleaseLocked() bool {
 	if g.release != nil {

@@ -39,6 +39,7 @@ type Backend struct {
 	wakeups   *wakeups
 	renewals  *renewals
 	admission admission
+	leftovers *leftovers // nil in the catalogue, so that its saved runs keep their requests
 	grace
 
 	id        string
@@ -98,6 +99,7 @@ func New(r *locker.Runtime, env impl.Environment, c Config, lockKey func(string)
 	}
 	if c.Pool != nil {
 		b.admission.client, b.random = c.Pool, env.Random
+		b.leftovers = &leftovers{byName: map[string][]*claim{}}
 	}
 	b.wakeups = newWakeups(r, c.Prefix+id)
 	if _, subscribes := env.Redis.(impl.RedisSubscriber); subscribes {
@@ -122,7 +124,7 @@ func (b *Backend) Acquire(ctx context.Context, name string, wait bool) (*locker.
 		return b.await(ctx, name)
 	}
 	c := b.newClaim(name)
-	grant, _, err := c.attempt(ctx, false)
+	grant, err := c.attemptPastLeftovers(ctx)
 	c.finish(err)
 	return grant, err
 }

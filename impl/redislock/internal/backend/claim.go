@@ -244,6 +244,7 @@ func (c *claim) release(ctx context.Context) (gone bool, err error) {
 // withdraw removes the place or the key of a failed call, in the background, until those have expired anyway.
 func (c *claim) withdraw() {
 	c.ended.Store(true)
+	c.leftovers.add(c)
 	began, crowded := c.runtime.Clock.Now(), c.cleanups.Add(1) > maxCleanups
 	c.runtime.Retry(func(ctx context.Context) bool {
 		slot, err := c.admitCleanup(ctx)
@@ -257,6 +258,7 @@ func (c *claim) withdraw() {
 		}
 		if done {
 			c.cleanups.Add(-1)
+			c.leftovers.remove(c)
 			c.wakeups.remove(c.id)
 		}
 		return done
@@ -274,6 +276,18 @@ type heldKey struct {
 
 // free implements locker.Free.
 func (h *heldKey) free(ctx context.Context) (retry bool, err error) {
+	// A holder's first release must find the key as it was, to tell whether it was lost.
+	isLeftover := h.released || !h.grant.WasHeld()
+	if isLeftover {
+		h.leftovers.add(h.claim)
+	}
+	defer func() {
+		if retry {
+			h.leftovers.add(h.claim)
+		} else if isLeftover {
+			h.leftovers.remove(h.claim)
+		}
+	}()
 	gone, err := h.release(ctx)
 	left := h.runtime.Until(h.grant.Deadline())
 	if gone && !h.released && left > 0 { // later, the key may have expired after the work was done

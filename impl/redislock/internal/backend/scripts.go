@@ -175,7 +175,10 @@ end
 return {redis.call('GET', KEYS[1]) or '', waiters}
 `
 
-type queueScripts struct{ acquire, release, renew, inspect *goredis.Script }
+// holderScript returns the value of the lock key, or "". Unlike a plain GET, it is never routed to a replica.
+const holderScript = `return redis.call('GET', KEYS[1]) or ''`
+
+type queueScripts struct{ acquire, release, renew, inspect, holder *goredis.Script }
 
 func newQueueScripts() queueScripts {
 	return queueScripts{
@@ -183,5 +186,6 @@ func newQueueScripts() queueScripts {
 		release: goredis.NewScript("the release script", releaseScript),
 		renew:   goredis.NewScript("the renewal script", RenewScript),
 		inspect: goredis.NewScript("the inspection script", inspectScript),
+		holder:  goredis.NewScript("the holder script", holderScript),
 	}
 }
