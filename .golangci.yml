@@ -33,6 +33,7 @@ linters:
             - github.com/picklock-dev/picklock/internal/base/near
             - github.com/picklock-dev/picklock/internal/base/quantity
             - github.com/picklock-dev/picklock/internal/base/subject
+            - github.com/picklock-dev/picklock/internal/base/zkreplies
             - github.com/go-zookeeper/zk
             - github.com/jonboulle/clockwork
             - github.com/redis/go-redis/v9

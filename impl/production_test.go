@@ -14,7 +14,7 @@ func TestLocksImportNoSimulator(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	allowed := regexp.MustCompile(`^(impl(/.*)?|internal/base/(near|quantity))$`)
+	allowed := regexp.MustCompile(`^(impl(/.*)?|internal/base/(near|quantity|zkreplies))$`)
 	own := 0
 	for name := range strings.FieldsSeq(string(out)) {
 		if inside, is := strings.CutPrefix(name, "github.com/picklock-dev/picklock"); is {

@@ -3,7 +3,9 @@ package zklock_test
 import (
 	"io"
 	"net"
+	"slices"
 	"testing"
+	"testing/iotest"
 	"testing/synctest"
 	"time"
 
@@ -55,6 +57,32 @@ func TestConnectionEndsAfterAPause(t *testing.T) {
 			t.Errorf("the server has received %q, want abc", got)
 		}
 	})
+}
+
+func TestWatchEventsDoNotKeepAConnection(t *testing.T) {
+	handshake := []byte{3: 8, 11: 90} // grants 90 ms
+	event, pong := []byte{3: 6, 255, 255, 255, 255, 0, 0}, []byte{3: 4, 255, 255, 255, 254}
+	for _, wrap := range []func(io.Reader) io.Reader{iotest.OneByteReader, iotest.HalfReader} {
+		synctest.Test(t, func(t *testing.T) {
+			client, server := net.Pipe()
+			inTime := [][]byte{handshake, event, slices.Concat(pong, event), pong, event, event}
+			go func() {
+				for _, frames := range inTime {
+					_, _ = server.Write(frames)
+					time.Sleep(25 * time.Millisecond)
+				}
+				_, _ = server.Write(pong)
+				_ = server.Close()
+			}()
+			dial, _ := zklock.WatchTimeout(func(string, string, time.Duration) (net.Conn, error) { return client, nil })
+			conn, err := dial("", "", 0)
+			must(t, err)
+			got, err := io.ReadAll(wrap(conn))
+			if want := slices.Concat(inTime...); err == nil || !slices.Equal(got, want) {
+				t.Errorf("got %v and %v, want %v and an error", got, err, want)
+			}
+		})
+	}
 }
 
 // The catalogue's Locker also runs on a wrapper that has neither Multi nor CreateContainer.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/picklock-dev/picklock/impl/internal/locker"
 	"github.com/picklock-dev/picklock/impl/zklock/internal/recipe"
+	"github.com/picklock-dev/picklock/internal/base/zkreplies"
 )
 
 // WatchTimeout wraps a dialer to learn the session timeout that the server grants, which may be shorter than requested
@@ -19,16 +20,20 @@ import (
 //
 // A connection on which nothing was sent for 5/12 of the timeout is closed at its next write. That happens after a
 // pause of the process, when the session may be about to expire; the reconnect makes the leader renew or reject it.
+// So is a connection that has brought only watch events, and no reply, for 2/3 of the timeout.
 func WatchTimeout(dial zk.Dialer) (watched zk.Dialer, granted func() time.Duration) {
 	millis := new(atomic.Int32)
+	granted = func() time.Duration { return time.Duration(millis.Load()) * time.Millisecond }
 	watched = func(network, address string, timeout time.Duration) (net.Conn, error) {
 		conn, err := dial(network, address, timeout)
 		if err != nil {
 			return nil, err
 		}
-		return &handshakeConn{Conn: conn, millis: millis, clock: locker.Production().Clock}, nil
+		clock := locker.Production().Clock
+		conn = &zkreplies.Conn{Conn: conn, Now: clock.Now, Timeout: granted}
+		return &handshakeConn{Conn: conn, millis: millis, clock: clock}, nil
 	}
-	return watched, func() time.Duration { return time.Duration(millis.Load()) * time.Millisecond }
+	return watched, granted
 }
 
 // handshakeConn reads the timeout from the connect response, the first frame that a server sends.

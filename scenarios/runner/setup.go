@@ -50,6 +50,10 @@ type Setup struct {
 	// A saved run that has skipped neither is replayed with it.
 	AllIdleRounds bool `json:",omitempty"`
 
+	// NoReplyTimeout keeps a connection of the repaired ZooKeeper locks that brings only watch events, as releases up to
+	// 3066aaff did. A saved run in which no such connection was closed is replayed with it.
+	NoReplyTimeout bool `json:",omitempty"`
+
 	// Exchanges has the outcome tell what the servers were asked and answered.
 	Exchanges bool
 
@@ -94,6 +98,8 @@ type Outcome struct {
 	Oversleep Oversleep `json:",omitzero"`
 	// SkippedIdleRounds says that Setup.AllIdleRounds would have given another hash.
 	SkippedIdleRounds bool `json:",omitempty"`
+	// ReplyTimedOut says the same of Setup.NoReplyTimeout.
+	ReplyTimedOut bool `json:",omitempty"`
 	// Unconfirmed says that a late waiter can have caused a violation, and that Setup.Rerun has left out the rerun.
 	Unconfirmed bool `json:",omitempty"`
 	// Steps are those that the threads began, thread by thread; nil without a full trace.

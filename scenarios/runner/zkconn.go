@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/zklock"
+	"github.com/picklock-dev/picklock/internal/base/zkreplies"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 	"github.com/picklock-dev/picklock/scenarios/internal/session"
@@ -87,7 +89,7 @@ func (l *zooKeeperLink) dial() error {
 			if err != nil {
 				return nil, err
 			}
-			return zkConn{Conn: conn, process: p}, nil
+			return zkConn{Conn: c.withReplyTimeout(conn), process: p}, nil
 		}),
 		zk.WithHostProvider(provider),
 		zk.WithLogger(zkSilence{}), zk.WithLogInfo(false),
@@ -99,6 +101,21 @@ func (l *zooKeeperLink) dial() error {
 	context.AfterFunc(p.Context(), conn.Close)
 	l.conn, l.events = conn, zklock.Watch(c.late(events), func(f func()) { p.Go("events", f) })
 	return nil
+}
+
+// withReplyTimeout does for the repaired locks what zklock.WatchTimeout does about watch events in production. It is
+// part of their safeguard against stalls, so the mutant without that does not get it.
+func (c *client) withReplyTimeout(conn net.Conn) net.Conn {
+	r := c.run
+	lock, mutations, _ := strings.Cut(r.entry.Name, "!")
+	isRepaired := lock == "zk/fair-repaired" || lock == "zk/herd"
+	if !isRepaired || strings.Contains(mutations, "stall-ignored") || r.setup.NoReplyTimeout {
+		return conn
+	}
+	return &zkreplies.Conn{
+		Conn: conn, Now: c.process.Clock().Now, Timeout: r.scenario.SessionTimeout,
+		OnOverdue: func() { r.recording.outcome.ReplyTimedOut = true },
+	}
 }
 
 // eventDelay is how long news of the connection take from the library to the locks. When a session is attached again,

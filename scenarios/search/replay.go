@@ -43,7 +43,8 @@ import (
 //
 // The lines come in this order; those of the strategy, of the kind, of the mechanism and of decisions may be missing. A
 // line such as "oversleep after-2" before the seed says that waiters skip attempts, see runner.Oversleep. The line
-// "idle-rounds skipped" after it says the same of idle machines, see runner.Setup.AllIdleRounds.
+// "idle-rounds skipped" after it says the same of idle machines, see runner.Setup.AllIdleRounds. For the line
+// "reply-timeout reached" after that, see runner.Setup.NoReplyTimeout.
 //
 // A scenario is one that comes with the program, or the file scenario.yaml beside the replay file. The plan says what
 // goes wrong and the decisions how long messages and spans of programs take; the seed decides everything else. A
@@ -63,6 +64,8 @@ type Replay struct {
 	Hash  uint64
 	// SkippedRounds is runner.Outcome.SkippedIdleRounds. Without it the run is replayed with all rounds.
 	SkippedRounds bool
+	// ReplyTimedOut is that of runner.Outcome. Without it the run is replayed with NoReplyTimeout, unless Holds is set.
+	ReplyTimedOut bool
 	// Wanted is the violation, and Holds says that it must not be seen.
 	runner.Wanted
 	Holds bool
@@ -77,6 +80,8 @@ const (
 
 	// A file without this setting is run with all rounds, as releases up to 51a622b8 ran it.
 	idleRounds, skipped = "idle-rounds", "skipped"
+
+	replyTimeout, reached = "reply-timeout", "reached"
 )
 
 // replayLine is a line "key value" of a replay file: how it is read and written.
@@ -132,6 +137,18 @@ var replayLines = []replayLine{
 	}, func(r *Replay) string {
 		if r.SkippedRounds {
 			return skipped
+		}
+		return ""
+	}},
+	{replyTimeout, reached, true, func(r *Replay, value string) error {
+		r.ReplyTimedOut = value == reached
+		if !r.ReplyTimedOut {
+			return errors.New("want " + reached)
+		}
+		return nil
+	}, func(r *Replay) string {
+		if r.ReplyTimedOut {
+			return reached
 		}
 		return ""
 	}},
@@ -295,6 +312,7 @@ func (r *Replay) load(folder string) (runner.Setup, error) {
 	setup := r.Setup
 	setup.Strategy = "" // the decisions say what it did
 	setup.AllIdleRounds = !r.SkippedRounds
+	setup.NoReplyTimeout = !r.ReplyTimedOut && !r.Holds
 	var err error
 	if setup.Scenario, err = scenarios.Load(word); err != nil {
 		return setup, err
@@ -391,5 +409,6 @@ func ReplayOf(setup runner.Setup, outcome *runner.Outcome, choice runner.Choice)
 	r.Strategy = strategy.ForSeed(r.Strategy, r.Seed)
 	r.Plan, r.FixedPlan, r.Decisions, r.Oversleep = outcome.Plan, true, outcome.Decisions, outcome.Oversleep
 	r.SkippedRounds = outcome.SkippedIdleRounds
+	r.ReplyTimedOut = outcome.ReplyTimedOut
 	return r
 }

@@ -48,8 +48,8 @@ type Script struct {
 	Expected string
 	// Build is as in Replay.
 	Build string
-	// SkippedRounds is as in Replay.
-	SkippedRounds bool
+	// SkippedRounds and ReplyTimedOut are as in Replay.
+	SkippedRounds, ReplyTimedOut bool
 }
 
 // scriptScenario is the command that begins a script.
@@ -82,6 +82,9 @@ func (s *Script) String() string {
 	if s.SkippedRounds {
 		b.WriteString(" " + idleRounds + "=" + skipped)
 	}
+	if s.ReplyTimedOut {
+		b.WriteString(" " + replyTimeout + "=" + reached)
+	}
 	b.WriteString("\n")
 	for _, decision := range s.Decisions {
 		b.WriteString(decision.String() + "\n")
@@ -93,7 +96,9 @@ func (s *Script) String() string {
 // ScriptOf is the script of a run.
 func ScriptOf(setup runner.Setup, outcome *runner.Outcome, prose []string) *Script {
 	setup.Transport, setup.Oversleep = cmp.Or(setup.Transport, runner.Direct), outcome.Oversleep
-	return &Script{prose, setup, Events(outcome), buildOf(setup, outcome), outcome.SkippedIdleRounds}
+	return &Script{
+		prose, setup, Events(outcome), buildOf(setup, outcome), outcome.SkippedIdleRounds, outcome.ReplyTimedOut,
+	}
 }
 
 // Play runs the script and returns what comes of it, as Expected has it.
@@ -218,6 +223,7 @@ func (s *Script) run(p *lines) error {
 		}
 	}
 	s.AllIdleRounds = !s.SkippedRounds
+	s.NoReplyTimeout = !s.ReplyTimedOut
 	if s.Implementation == "" {
 		return p.fail("want an implementation, such as impl=redis/getset")
 	}
@@ -265,6 +271,11 @@ func (s *Script) set(word string) (err error) {
 	case idleRounds:
 		if s.SkippedRounds = value == skipped; !s.SkippedRounds {
 			return fmt.Errorf("%s %q: want %s", idleRounds, value, skipped)
+		}
+	case replyTimeout:
+		s.ReplyTimedOut = value == reached
+		if !s.ReplyTimedOut {
+			return fmt.Errorf("%s %q: want %s", replyTimeout, value, reached)
 		}
 	case "transport":
 		s.Transport, err = runner.ParseTransport(value)

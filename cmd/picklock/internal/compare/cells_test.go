@@ -56,6 +56,8 @@ func TestCells(t *testing.T) {
 	for _, test := range []struct{ lock, fault, want string }{
 		{"zk/go-zookeeper", "pause", "overlap stale stuck"},
 		{"zk/go-zookeeper", "server-outage/frozen/worker/work", "overlap stale"}, // its ping is read too late
+		{"zk/fair-repaired", "slow-request/idle-ping", "ok"},
+		{"zk/fair-repaired!stall-ignored", "slow-request/idle-ping", "overlap"},
 		{"zk/polling", "failover", "stuck"},
 		{"zk/fair", "expiry-race", "stuck"}, // as on real servers, although it can be stuck without the crash too
 		{"zk/fair", "none", "stuck"},
