@@ -39,6 +39,9 @@ type Anomaly struct {
 	Events []history.Event
 }
 
+// LastGrant is the one that began an overlap.
+func (a *Anomaly) LastGrant() history.Event { return a.Events[len(a.Events)-1] }
+
 // Report is the result of Check.
 type Report struct {
 	Anomalies []Anomaly
@@ -105,15 +108,25 @@ func (r *Report) has(kind Kind) bool { return r.Find(kind) != nil }
 
 // OverlapBehind returns the overlap from which a stale write follows: its writer still relied on the lock when a later
 // holder was granted it. It is nil if the writer's hold had ended by then, so that only the write was late.
-func (r *Report) OverlapBehind(stale Anomaly) *Anomaly {
-	writer := slices.IndexFunc(r.calls.holds, func(h *hold) bool { return h.grant.Index == stale.Events[0].Index })
+// A refused write follows from an overlap if its writer was granted the lock while another client held it.
+func (r *Report) OverlapBehind(write Anomaly) *Anomaly {
+	writer := slices.IndexFunc(r.calls.holds, func(h *hold) bool { return h.grant.Index == write.Events[0].Index })
 	if writer < 0 {
+		return nil
+	}
+	if write.Kind == Refused {
+		own := r.calls.holds[writer]
+		for _, rival := range holdersAt(r.calls.holds, own) {
+			if rival.competesWith(own) {
+				return overlapOfLast([]*hold{rival, own})
+			}
+		}
 		return nil
 	}
 	for i := writer + 1; i < len(r.calls.holds); i++ {
 		first, later := r.calls.holds[writer], r.calls.holds[i]
 		if first.competesWith(later) && first.end.order > at(later.grant).order {
-			return overlapOfLast(r.calls.holds[:i+1])
+			return overlapOfLast([]*hold{first, later})
 		}
 	}
 	return nil

@@ -34,7 +34,7 @@ type serverEvents struct {
 	clockSteps []*history.Event
 	// servers names the independent servers. A single one has the name "".
 	servers []string
-	// ephemeral says that the lock has created an ephemeral node, so that its holds have no lease of their own.
+	// ephemeral says that the lock's holds end with their sessions, and have no lease of their own.
 	ephemeral bool
 	// known has the expiries that Porcupine's search has asked for before.
 	known map[grantTime]Expiry
@@ -47,6 +47,7 @@ type grantTime struct {
 
 func readServerEvents(h *history.History) *serverEvents {
 	s := &serverEvents{requests: map[string][]*history.Event{}, known: map[grantTime]Expiry{}}
+	hasSessions, changesNodes := false, false
 	for i := range h.Events {
 		e := &h.Events[i]
 		if e.F == history.LeaseClock && e.Fault != nil && e.Fault.Kind == history.FaultClockStep {
@@ -60,7 +61,11 @@ func readServerEvents(h *history.History) *serverEvents {
 			s.servers = append(s.servers, e.Server)
 		}
 		s.ephemeral = s.ephemeral || slices.ContainsFunc(lockKeysOf(e), func(k history.KeyState) bool { return k.Ephemeral })
+		hasSessions = hasSessions || e.Session != 0
+		changesNodes = changesNodes || e.Command == "delete" || e.Command == "setData" || e.Command == "multi"
 	}
+	// A fault can keep a lock from creating any node. One with a lease in a persistent node would have taken that over.
+	s.ephemeral = s.ephemeral || hasSessions && !changesNodes
 	return s
 }
 

@@ -71,6 +71,10 @@ func TestExpiries(t *testing.T) {
 		{"a shorter renewal", held().prolong(60, 1, 70, one).lock(140, 2), true, renewed(130)},
 		{"a rival's renewal", held().prolong(60, 3, 100, one).lock(140, 2), true, lease(105)},
 		{"a TTL on other data", held().request(60, 1, history.Event{}, dataKey).lock(140, 2), true, lease(105)},
+		{
+			"a renewal after the hold's deadline",
+			leased().lease(10, 1, 50).lock(21, 2).prolong(60, 1, 100, one), false, lease(105),
+		},
 
 		{"a step beyond the lease", held().step(20, 300, "redis").lock(21, 2), true, stepped(20)},
 		{"a short step", held().step(20, 30, "redis").lock(70, 2), false, stepped(75)},
@@ -92,6 +96,11 @@ func TestExpiries(t *testing.T) {
 		{"a session that expires later", leased().enqueue(10, 1, 7).lock(21, 2).expire(30, 1, 7), false, session(30)},
 		{"a rival's session", leased().enqueue(10, 1, 7).expire(20, 3, 9).lock(21, 2), false, session(never)},
 		{"a former session", leased().enqueue(10, 1, 7).expire(20, 1, 6).lock(21, 2), false, session(never)},
+		{
+			"a session without a node",
+			leased().request(9, 1, history.Event{Command: "exists", Session: 7}).lock(10, 1).lock(500, 2), false,
+			session(never),
+		},
 		{"sessions without names", leased().enqueue(10, 1, 0).expire(20, 1, 0).lock(21, 2), true, session(20)},
 	} {
 		for i := range test.run.Events {
@@ -108,6 +117,25 @@ func TestExpiries(t *testing.T) {
 		if !verdict.Checked || (verdict.Violation == nil) != test.linearizable || !found || got != test.want {
 			t.Errorf("%s: %+v after the expiry %#v, want %#v", test.name, verdict, got, test.want)
 		}
+	}
+}
+
+func TestLateReplyIsNotTheWrongGrant(t *testing.T) {
+	s := leased().ask(1, 1).request(1, 1, history.Event{}, history.KeyState{Created: true}).ask(2, 2).ask(3, 3).
+		request(110, 2, history.Event{}, history.KeyState{}).granted(110, 2).
+		request(120, 3, history.Event{}, history.KeyState{}).granted(120, 3).granted(140, 1)
+	for i := range s.Events {
+		if e := &s.Events[i]; e.ByClient() {
+			e.Node = machine(e.Process)
+		}
+	}
+	report := Check(&s.History)
+	wrong := report.Linearizability().Violation
+	if wrong == nil || wrong.From != 120 || len(wrong.Events) != 2 || wrong.Events[0].Node != "c2" {
+		t.Fatalf("the wrong grant is %+v", wrong)
+	}
+	if expiry, _ := report.ExpiryIn(*wrong); expiry.Node != "c2" || expiry.Time != 191 {
+		t.Errorf("it should have waited for %#v", expiry)
 	}
 }
 

@@ -29,7 +29,7 @@ func (r *Report) Linearizability() Linearizability {
 	if holds == nil {
 		return Linearizability{Checked: checked}
 	}
-	return Linearizability{Checked: true, Violation: overlapOfLast(holds)}
+	return Linearizability{Checked: true, Violation: r.illegalOverlap(holds)}
 }
 
 // illegalGrants returns the holds up to the first grant that is not linearizable, or nil if there is none.
@@ -38,6 +38,11 @@ func (r *Report) illegalGrants() (holds []*hold, checked bool) {
 	if !r.has(Overlap) || r.history.Header.Lease <= 0 || r.permits > 1 || slices.ContainsFunc(r.calls.holds, isShared) {
 		return nil, false
 	}
+	return r.boundedSearch(withoutRevived(r.calls.holds))
+}
+
+// boundedSearch is untilFirstIllegal for a lock whose holds can expire. It gives up after mostSteps.
+func (r *Report) boundedSearch(all []*hold) (holds []*hold, checked bool) {
 	model, steps := r.expiringLock(), 0
 	step := model.Step
 	model.Step = func(state, input, output any) (bool, any) {
@@ -47,7 +52,7 @@ func (r *Report) illegalGrants() (holds []*hold, checked bool) {
 		}
 		return step(state, input, output)
 	}
-	holds = untilFirstIllegal(model, withoutRevived(r.calls.holds))
+	holds = untilFirstIllegal(model, all)
 	if steps > mostSteps {
 		return nil, false
 	}
@@ -94,11 +99,17 @@ func (r *Report) expiringLock() porcupine.Model {
 // ExpiryIn returns the expiry that decides the second verdict on an overlap. If the overlap is linearizable, that is
 // the expiry by which the lock has passed on. Otherwise it is the one that the last grant should have waited for.
 func (r *Report) ExpiryIn(overlap Anomaly) (expiry Expiry, found bool) {
-	if _, checked := r.illegalGrants(); !checked {
+	illegal, checked := r.illegalGrants()
+	if !checked {
 		return expiry, false
 	}
+	holds, last := withoutRevived(r.holdsUntil(overlap)), overlap.LastGrant().Index
+	isWrong := illegal != nil && r.illegalOverlap(illegal).LastGrant().Index == last
+	if isWrong {
+		holds = slices.DeleteFunc(illegal, func(h *hold) bool { return h.grant.Index == last })
+	}
 	model := r.expiringLock()
-	result, info := porcupine.CheckOperationsVerbose(model, operationsOf(withoutRevived(r.holdsUntil(overlap))), 0)
+	result, info := porcupine.CheckOperationsVerbose(model, operationsOf(holds), 0)
 	var expiries []Expiry // of the holds that overlap, in the order in which the lock has granted them
 	state := model.Init()
 	for _, step := range longestLinearization(info) {
@@ -110,7 +121,7 @@ func (r *Report) ExpiryIn(overlap Anomaly) (expiry Expiry, found bool) {
 		}
 	}
 	deciding := len(expiries) - 1
-	if result == porcupine.Ok {
+	if result == porcupine.Ok && !isWrong {
 		deciding--
 	}
 	if deciding < 0 {
@@ -121,7 +132,7 @@ func (r *Report) ExpiryIn(overlap Anomaly) (expiry Expiry, found bool) {
 
 // holdsUntil returns the holds up to the last grant of an overlap.
 func (r *Report) holdsUntil(overlap Anomaly) []*hold {
-	last := overlap.Events[len(overlap.Events)-1].Index
+	last := overlap.LastGrant().Index
 	return slices.DeleteFunc(slices.Clone(r.calls.holds), func(h *hold) bool { return h.grant.Index > last })
 }
 

@@ -14,10 +14,10 @@ import (
 // Visualize writes Porcupine's page of an overlap, up to its grant. The model is the lock whose holds can expire if the
 // history is not linearizable, and otherwise that of mutual exclusion. A row for the server has the deciding expiry.
 func (r *Report) Visualize(w io.Writer) error {
-	model := r.expiringLock()
+	model, overlapOf := r.expiringLock(), r.illegalOverlap
 	holds, _ := r.illegalGrants()
 	if holds == nil {
-		model = lockModel(r.permits)
+		model, overlapOf = lockModel(r.permits), overlapOfLast
 		holds = untilFirstIllegal(model, r.calls.holds)
 	}
 	if holds == nil {
@@ -37,7 +37,7 @@ func (r *Report) Visualize(w io.Writer) error {
 		operations[i].ClientId = slices.Index(processes, operations[i].Input.(operation).hold.grant.Process)
 	}
 	_, info := porcupine.CheckOperationsVerbose(model, operations, 0)
-	if expiry, found := r.ExpiryIn(*overlapOfLast(holds)); found {
+	if expiry, found := r.ExpiryIn(*overlapOf(holds)); found {
 		info.AddAnnotations([]porcupine.Annotation{r.annotationOf(expiry)})
 	}
 	return porcupine.Visualize(model, info, w)

@@ -1,0 +1,62 @@
+package anomaly
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// illegalOverlap picks, from holds that are not linearizable, the grant that is wrong and the hold that it should have
+// waited for.
+func (r *Report) illegalOverlap(holds []*hold) *Anomaly {
+	servers := readServerEvents(r.history)
+	culprit := r.wrongGrant(servers, holds)
+	rivals := holdersAt(holds, culprit)
+	if rivals == nil {
+		return overlapOfLast(holds)
+	}
+	expiry := func(h *hold) time.Duration {
+		return servers.expiryOf(h, servers.decidedAt(h), cmp.Or(h.grant.Lease, r.history.Header.Lease)).Time
+	}
+	holder := slices.MaxFunc(rivals, func(a, b *hold) int { return cmp.Compare(expiry(a), expiry(b)) })
+	return overlapOfLast([]*hold{holder, culprit})
+}
+
+// wrongGrant is the last of the holds, unless only its reply was last.
+//
+// Say c1 wins a lease of 10 s at 0 s, and hears of it at 14 s. c2 and c3 have waited since 1 s, and both enter at 11 s.
+// Until c1's acquire returns, the grant to c2 could be from 1 s, and the history is linearizable. But the grant to c1
+// was legal, and the wrong one is that to c3.
+func (r *Report) wrongGrant(servers *serverEvents, holds []*hold) *hold {
+	decided := slices.Clone(holds)
+	slices.SortStableFunc(decided, func(a, b *hold) int { return cmp.Compare(servers.decidedAt(a), servers.decidedAt(b)) })
+	last := holds[len(holds)-1]
+	if decided[len(decided)-1] == last {
+		return last
+	}
+	illegal, _ := r.boundedSearch(decided)
+	if illegal == nil || holdersAt(holds, illegal[len(illegal)-1]) == nil {
+		return last
+	}
+	return illegal[len(illegal)-1]
+}
+
+// holdersAt lists the holds that were open when another was granted.
+func holdersAt(holds []*hold, granted *hold) (open []*hold) {
+	for _, h := range holds {
+		if h.grant.Index < granted.grant.Index && h.end.order > at(granted.grant).order {
+			open = append(open, h)
+		}
+	}
+	return open
+}
+
+// decidedAt is the time of the last write of an acquire. Without one, or in a queue of nodes, only its return is known.
+func (s *serverEvents) decidedAt(h *hold) time.Duration {
+	for _, e := range slices.Backward(s.requests[h.grant.Node]) {
+		if !s.ephemeral && e.Index > h.request.Index && e.Index < h.grant.Index && len(lockKeysOf(e)) > 0 {
+			return e.Time
+		}
+	}
+	return h.grant.Time
+}
