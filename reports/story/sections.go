@@ -32,7 +32,7 @@ func (t *teller) sections(steps []ranked) (sections []Section) {
 	if lines := t.backgroundLines(); len(lines) > 0 {
 		sections = append(sections, Section{"background goroutines at " + quantity.Seconds(t.violation.From), lines})
 	}
-	if e := cause.Abort(t.c.History); e != nil && e.Value != "" {
+	if e := cause.AbortBy(t.c.History, t.violation); e != nil && e.Value != "" {
 		title := "stack of the " + t.c.Header.AbortKind(e)
 		sections = append(sections, Section{title, strings.Split(strings.TrimSpace(e.Value), "\n")})
 	}

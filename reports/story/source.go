@@ -24,7 +24,7 @@ func lastSource(steps []ranked) (source Source) {
 }
 
 func (t *teller) abortSource() Source {
-	if e := cause.Abort(t.c.History); e != nil {
+	if e := cause.AbortBy(t.c.History, t.violation); e != nil {
 		return sourceOf(cause.AbortStack(e))
 	}
 	return Source{}

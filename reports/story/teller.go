@@ -261,7 +261,7 @@ func (t *teller) findRobbers() {
 
 // findLeadUp follows the last calls of a machine whose code has failed.
 func (t *teller) findLeadUp() {
-	abort, wanted := cause.Abort(t.c.History), 3
+	abort, wanted := cause.AbortBy(t.c.History, t.violation), 3
 	for id := len(t.calls) - 1; abort != nil && id >= 0 && wanted > 0; id-- {
 		if begin := t.calls[id].begin; t.c.Events[begin].Node == abort.Node && t.c.Events[begin].Key == t.c.Key {
 			t.anchors = append(t.anchors, begin)

@@ -191,6 +191,15 @@ var (
 		return c.Request.Arrived == 0 && !c.Request.Failed(c.To)
 	})
 
+	tookOverOnReplica = where(cause.NotReplicated, func(_ facts, c *clause) bool {
+		return c.Other.Written(c.Value.Key).Previous.Exists()
+	})
+	grantedWithoutName = where(cause.Stayed, func(f facts, c *clause) bool {
+		creates := ledger.Filter(f.Requests(c.Request.Op), func(e *ledger.Entry) bool {
+			return e.Sent >= c.Request.Sent && ledger.Verb(e.Args) == ledger.Verb(c.Request.Args)
+		})
+		return c.Value.IsNode() && f.Succeeded(c.Request.Op) && len(creates) == 1
+	})
 	tookKeyOver = where(cause.TTLSet, func(_ facts, c *clause) bool {
 		return c.Value.Previous.Exists() && c.Value.Previous.Value.Deadline != 0
 	})

@@ -64,6 +64,10 @@ var renamings = [...][]renaming{
 		{"stuck/leaked/no-ttl", "stuck/leaked/release stuck/leaked/permit", cites(cause.NoTTL)},
 		{"unknown", "stuck/leaked/revived", always},
 		{"unknown stuck/asleep/no-reply stuck/asleep/no-request", "stuck/lost/server", always},
+
+		// These causes of overlaps and leaks lasted until 3066aaff.
+		{"unknown", "overlap/lost/failover", tookOverOnReplica},
+		{"stuck/leaked/release stuck/leaked/failed-release unknown", "stuck/leaked/lost-reply", grantedWithoutName},
 	},
 	withSignatures: {
 		// Locks.

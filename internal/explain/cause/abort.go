@@ -3,6 +3,7 @@ package cause
 import (
 	"slices"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
@@ -15,6 +16,15 @@ func Abort(h *history.History) *history.Event {
 		return &h.Events[n-1]
 	}
 	return nil
+}
+
+// AbortBy is Abort, but nil if a violation had begun before it. Only the table of compare has such a violation.
+func AbortBy(h *history.History, v checker.Violation) *history.Event {
+	abort := Abort(h)
+	if abort == nil || len(v.Events) > 0 && !slices.Contains(v.Events, abort.Index) {
+		return nil
+	}
+	return abort
 }
 
 // AbortStack lists the lock's own frames at an abort, innermost first.

@@ -3,6 +3,7 @@ package cause
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
@@ -14,6 +15,8 @@ import (
 // last one was for the lock, the line is that of the missing request, so that one bug has one line in every run.
 func (d *Data) blamedLine(c *Clause) evidence.Frame {
 	switch {
+	case c.Fact == WroteNothing && d.onlyPreparedDirectory(d.Op(c.Event)):
+		return d.Log.Methods[ledger.Method(d.Invocation(d.Op(c.Event)), d.Log)]
 	case c.Fact == WroteNothing:
 		last, takes := ledger.Last(d.deciding(d.Op(c.Event))), d.firstWrite(c)
 		if takes != nil && (c.Source.File == "" || last != nil && !last.Addresses(takes.Key)) {
@@ -25,6 +28,22 @@ func (d *Data) blamedLine(c *Clause) evidence.Frame {
 		}
 	}
 	return c.Source
+}
+
+// onlyPreparedDirectory reports whether a fault has kept an acquire on ZooKeeper from sending a request that can win
+// the lock, in a run in which no other has won it either.
+func (d *Data) onlyPreparedDirectory(op int) bool {
+	isEphemeral := func(arg string) bool { return strings.HasPrefix(arg, "ephemeral") }
+	canWin := func(e *ledger.Entry) bool {
+		verb := ledger.Verb(e.Args)
+		return verb != "EXISTS" && verb != "CREATE" || slices.ContainsFunc(e.Args, isEphemeral)
+	}
+	showsHold := func(e *ledger.Entry) bool {
+		return e.IsRequest() && slices.ContainsFunc(e.Versions, func(v *ledger.Version) bool {
+			return !v.Exists() || v.Value.Ephemeral
+		})
+	}
+	return d.Log.ZooKeeper && !slices.ContainsFunc(d.Requests(op), canWin) && !slices.ContainsFunc(d.Entries, showsHold)
 }
 
 // firstWrite is the first creation of a lock key by an acquire, or its first deletion by a release, among the calls of

@@ -47,6 +47,8 @@ type Cause struct {
 	Signature string
 	// Exact is Signature with the entry point and the key of a job or a loop.
 	Exact string
+	// Grants are those that overlap.
+	Grants []*ledger.Grant
 
 	// shown are the writes of the holders, which a counterexample needs although no clause may cite them.
 	shown []*ledger.Entry
@@ -121,6 +123,7 @@ func (d *Data) Explain(v checker.Violation) Cause {
 	if race := ThreadRace(d.History, c.Clauses); race != nil && Abort(d.History) == nil {
 		c.Source = race.Source
 	}
+	c.Grants = a.grants
 	for _, g := range a.grants {
 		for _, w := range g.Writes {
 			c.shown = append(c.shown, w.By, w.Writer)
@@ -135,7 +138,7 @@ func (d *Data) Explain(v checker.Violation) Cause {
 }
 
 func (a *analysis) find() []Clause {
-	if abort := Abort(a.History); abort != nil {
+	if abort := AbortBy(a.History, a.v); abort != nil {
 		return a.aborted(abort)
 	}
 	if len(a.v.Processes) == 0 {

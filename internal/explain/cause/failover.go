@@ -9,6 +9,14 @@ import (
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
+// tookOverOnReplica explains a rival that found a former holder's key on a promoted replica, in place of the holder's.
+func (a *analysis) tookOverOnReplica() []Clause {
+	if !a.Mutex || len(a.grants) != 2 {
+		return nil
+	}
+	return a.breach(a.UnreplicatedTakeover(a.grants[0], a.grants[1]))
+}
+
 // outlivedPrimary explains a renewed hold whose key has expired on a replaced primary that went on. The failover is
 // excused for one lease, so the defect is whatever kept the holder from renewing or stopping in that time.
 func (a *analysis) outlivedPrimary(b ledger.Breach) []Clause {

@@ -139,6 +139,18 @@ func (a *analysis) ended(e *history.Event) []Clause {
 	return []Clause{a.about(Returned, a.Op(e))}
 }
 
+// isOrphan reports whether the acquire that created a node has made another, or its client never learned the name.
+func (a *analysis) isOrphan(v *ledger.Version) bool {
+	if !v.IsNode() {
+		return false
+	}
+	create := v.Created.Writer
+	knowsName := create.Arrived != 0 || slices.ContainsFunc(a.Requests(create.Op), func(e *ledger.Entry) bool {
+		return e.Addresses(v.Key) || e.Shows(v)
+	})
+	return !knowsName || a.wroteAgain(v.Created)
+}
+
 // unheard finds that an acquire went on, or failed, because the reply to its write was lost or held up.
 func (a *analysis) unheard(v *ledger.Version, writer *ledger.Entry) []Clause {
 	if a.InBackground(writer) || !ledger.Acquires(a.Invocation(writer.Op)) {
@@ -146,7 +158,8 @@ func (a *analysis) unheard(v *ledger.Version, writer *ledger.Entry) []Clause {
 	}
 	by, r := a.at, a.Result(writer.Op)
 	if r != nil && r.Time <= a.at {
-		if by = r.Time; r.Type == history.OK && writer.Time <= r.Time && !(v.IsNode() && a.wroteAgain(v.Created)) {
+		by = r.Time
+		if r.Type == history.OK && writer.Time <= r.Time && !a.isOrphan(v) {
 			return nil // the hold stands on it
 		}
 	}

@@ -46,7 +46,7 @@ func (a *analysis) overlap() []Clause {
 	return a.first(a.falselyExtended, a.cutShort, a.separateKeys, func() []Clause {
 		b := a.Breach(grants, a.at)
 		return a.first(func() []Clause { return a.overstayed(b) }, func() []Clause { return a.breach(b) })
-	})
+	}, a.tookOverOnReplica)
 }
 
 // overstayed explains a breach that a correct lock has too: a failover, or the removal of an old member. The defect is

@@ -218,10 +218,22 @@ func (o overlap) taken(holder, rival *Grant, own, theirs *Version) Breach {
 }
 
 // unreplicated finds a key that two holders wrote on a primary and on its successor.
-func (o overlap) unreplicated(x, y *Grant) Breach {
+func (o overlap) unreplicated(x, y *Grant) Breach { return o.onSuccessor(x, y, false) }
+
+// UnreplicatedTakeover finds that one of two holders replaced a former holder's key on a promoted replica, which had
+// never had that of the other.
+func (l *Ledger) UnreplicatedTakeover(x, y *Grant) Breach {
+	o := overlap{Ledger: l}
+	if b := o.onSuccessor(x, y, true); b.How != 0 {
+		return b
+	}
+	return o.onSuccessor(y, x, true)
+}
+
+func (o overlap) onSuccessor(x, y *Grant, replaces bool) Breach {
 	for _, w := range x.Writes {
 		for _, r := range y.Writes {
-			if w.Key == r.Key && !x.wroteOn(r.Store) && !y.wroteOn(w.Store) && !r.Previous.Exists() &&
+			if w.Key == r.Key && !x.wroteOn(r.Store) && !y.wroteOn(w.Store) && r.Previous.Exists() == replaces &&
 				o.copyBefore(w, r) == nil && o.Failover(r.By.Time) != nil {
 				return Breach{How: Unreplicated, Holder: x, Rival: y, Own: w, Change: r}
 			}
