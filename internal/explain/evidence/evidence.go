@@ -21,6 +21,8 @@ type Log struct {
 	// Handshakes are the requests that set up a connection and got no reply. Those that did are not recorded. A
 	// connection that was never granted has one with the command Dial.
 	Handshakes []Entry `json:",omitempty"`
+	// Disconnects has, for each machine, when it closed a connection to a server or learned that one was broken.
+	Disconnects map[string][]time.Duration `json:",omitempty"`
 	// Failovers are the promotions of Redis replicas, in order.
 	Failovers []Failover `json:",omitempty"`
 	// LockKeys are those of the history as the entries name them, if that differs, as for a binary key.

@@ -126,6 +126,7 @@ func (o *Observer) written(c *conn, f *flight, m *sim.Message) {
 	case m.What() == "opened":
 		c.granted = true
 	case m.What() == "end" && !m.Reply:
+		o.noteDisconnect(c)
 		c.closed = true
 		for _, e := range c.awaited {
 			e.Closed = max(o.world.Now(), 1)
@@ -157,11 +158,23 @@ func (o *Observer) replied(c *conn, f *flight, m *sim.Message) {
 // Broken implements sim.Witness.
 func (o *Observer) Broken(id uint64) {
 	if c := o.conns[id]; o.active() && c != nil && !c.closed {
+		o.noteDisconnect(c)
 		c.failed = true
 		for _, e := range c.awaited {
 			c.reset(e, max(o.world.Now(), 1))
 		}
 	}
+}
+
+// noteDisconnect must be called before a connection is marked as closed or failed.
+func (o *Observer) noteDisconnect(c *conn) {
+	if c.closed || c.failed {
+		return
+	}
+	if o.disconnects == nil {
+		o.disconnects = map[string][]time.Duration{}
+	}
+	o.disconnects[c.client] = append(o.disconnects[c.client], o.world.Now())
 }
 
 // failedWrites lists the requests that never left their clients, since the connection had been reset while it was idle.

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/visible"
@@ -45,6 +46,8 @@ type Observer struct {
 	keys     keyNames
 	asking   asking
 	attempts map[attempt]bool
+
+	disconnects map[string][]time.Duration
 }
 
 // entry is an entry of the log in the making.
@@ -271,6 +274,7 @@ func (o *Observer) Finish() *evidence.Log {
 	return &evidence.Log{
 		Entries: finished(o.entries), Handshakes: finished(handshakes), Failovers: o.failovers, Libraries: o.libraries,
 		Blocked: o.blocked(), Background: o.background, Spawned: o.spawned, Qualified: o.keys.qualified(),
+		Disconnects: o.disconnects,
 	}
 }
 

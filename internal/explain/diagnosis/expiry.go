@@ -1,0 +1,169 @@
+package diagnosis
+
+import (
+	"cmp"
+	"regexp"
+	"strconv"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/impact"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/tolerance"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
+)
+
+// expiredSession joins the ways in which a session expires under its holder, and tells them apart by what the lock had
+// given the holder.
+func (o overlap) expiredSession() *Diagnosis {
+	expired := o.Find(cause.SessionExpired)
+	if expired == nil || expired.Value == nil || o.breach.Holder == nil {
+		return nil
+	}
+	holder, end := o.breach.Holder, expired.Request
+	grant := o.Result(holder.Op)
+	d := found(OutlivesSession, "%s was deleted when its session expired at %s, and %s held the lock at %s",
+		expired.Value.Key, end.Time, grant.Node, o.at)
+	d.Overrules = false
+	switch {
+	case o.earlyEnd(history.FaultExpireSession, grant.Node, o.breach.Own.By.Time, end.Time) != nil:
+		d.Flaw = ServerEndsSession
+	case grant.Deadline != 0:
+		d.Flaw, d.Source = LateDeadline, o.explained.Source
+	case grant.Notifies:
+		d.Flaw = LateSignal
+	}
+	return d
+}
+
+// earlyEnd finds a fault in a period that has shortened the leases of a machine.
+func (r *run) earlyEnd(kind history.FaultKind, machine string, from, to time.Duration) *impact.EarlyEnd {
+	for _, end := range r.earlyEnds {
+		if end.Kind == kind && end.Reaches(machine) && from <= end.Time && end.Time <= to {
+			return &end
+		}
+	}
+	return nil
+}
+
+func (r *run) isLeaseOver(began, at time.Duration) bool {
+	lease := r.History.Header.Lease
+	return at-began >= lease-tolerance.Clock(lease)
+}
+
+// passing is how a lease passed to a rival: by its TTL, or by the rival's acquire.
+type passing struct {
+	// write last gave the holder its lease. The lease ran from began, which is earlier if the client computed its end.
+	write                *ledger.Entry
+	began, ended, length time.Duration
+}
+
+// leasePassing is nil if something else ended the hold, such as another client's release.
+func (o overlap) leasePassing() *passing {
+	b := o.breach
+	if b.How != ledger.Removed && b.How != ledger.Replaced || b.Own.Value.Ephemeral {
+		return nil
+	}
+	end := b.Change.By
+	if end.Kind == evidence.Expired {
+		set := b.Change.Previous.TTLSet
+		return &passing{set.By, set.By.Time, end.Time, set.Value.TTL}
+	}
+	if !end.IsRequest() || o.RoleOf(end) != ledger.Acquire {
+		return nil
+	}
+	own, write := b.Own, b.Own.Writer
+	for v := own; v.Exists() && v != b.Change; v = v.Next {
+		if o.From(v.By, b.Holder.Process) {
+			own, write = v, v.By
+		}
+	}
+	p := &passing{write, write.Time, end.Time, o.History.Header.Lease}
+	if b.Rival != nil && len(b.Rival.Writes) > 0 { // a third client's write may have come first, and done no harm
+		p.ended = max(p.ended, b.Rival.Writes[0].By.Time)
+	}
+	if computed, found := o.computedAt(own); found {
+		p.began = computed
+	}
+	return p
+}
+
+// unixMilliseconds matches a timestamp in the unit that the locks with a deadline in their value use.
+var unixMilliseconds = regexp.MustCompile(`\b\d{12,13}\b`)
+
+// computedAt finds a deadline in a value without a TTL that lies one lease after an instant of the call that wrote it.
+func (r *run) computedAt(v *ledger.Version) (instant time.Duration, found bool) {
+	if v.Value.Deadline != 0 || v.Value.Collection || v.Writer.Op == ledger.None {
+		return 0, false
+	}
+	call := r.Invocation(v.Writer.Op)
+	for _, digits := range unixMilliseconds.FindAllString(v.Value.Data, -1) {
+		deadline, _ := strconv.ParseInt(digits, 10, 64) // 13 digits always fit
+		instant = call.Time + time.UnixMilli(deadline).Sub(call.Clock) - r.History.Header.Lease
+		if instant >= call.Time-time.Millisecond && instant <= v.Writer.Time {
+			return instant, true
+		}
+	}
+	return 0, false
+}
+
+// expiredLease finds a lease that had ended by the server's clock when the rival came.
+func (o overlap) expiredLease() *Diagnosis {
+	p := o.leasePassing()
+	if p == nil {
+		return nil
+	}
+	holder, lease := o.breach.Holder, o.History.Header.Lease
+	grant := o.Result(holder.Op)
+	if !o.isLeaseOver(p.began, p.ended) {
+		return cmp.Or(o.steppedClock(p), o.skewedClients())
+	}
+	isInformed := grant.Deadline != 0 || grant.Notifies
+	switch {
+	case !o.isLeaseOver(p.write.Time, p.ended) && (isInformed || !o.isLeaseOver(p.write.Time, holder.End)):
+		return found(OldTimestamp, "at %s %s stored a lease that ran from %s to %s, and a rival took it over at %s",
+			p.write.Time, grant.Node, p.began, p.began+lease, p.ended).blaming(o.Source(p.write))
+	case grant.Deadline != 0 && !o.History.Header.Renews && o.breach.Change.By.IsRequest() && !o.Has(cause.Delayed):
+		return found(DeadlineOutlastsLease, "%s's lease of %s began at %s, and a rival took it over at %s; its acquire had "+
+			"returned at %s with the deadline %s", grant.Node, quantity.Length(lease), p.began, p.ended, grant.Time,
+			grant.Deadline).blaming(o.Source(p.write))
+	case grant.Deadline != 0, o.isNamed(unsetTTLs), o.History.Header.Renews && !o.wasKeptFromRenewing(p):
+		return nil
+	}
+	d := found(OutlivesLease, "%s's lease of %s began at %s, and it still held the lock at %s", grant.Node,
+		quantity.Length(p.length), p.began, o.at)
+	d.cited = []*ledger.Entry{p.write}
+	if grant.Notifies {
+		d.Flaw = LateSignal
+	}
+	return d
+}
+
+// skewedClients finds a rival that read the holder's timestamp and took the lock over within the lease, after a fault
+// of the clock of one of the two.
+func (o overlap) skewedClients() *Diagnosis {
+	own, takeover := o.breach.Own, o.breach.Change.By
+	if !o.isNamed("overlap/overwritten/acquire overlap/deleted/acquire") || !o.Succeeded(takeover.Op) {
+		return nil
+	}
+	read := o.DecidingRead(takeover, own.Key)
+	fault := o.ClockFault(takeover.Time, takeover.Client, own.Writer.Client)
+	if fault == nil || read == nil || read.Number < own.By.Number || !unixMilliseconds.MatchString(own.Value.Data) {
+		return nil
+	}
+	return found(SkewedClock, "the clock of %s was changed at %s; %s read the timestamp that %s had stored at %s, and "+
+		"took the lock over at %s", fault.Node, fault.Time, takeover.Client, own.Writer.Client, own.Writer.Time,
+		takeover.Time).blaming(o.explained.Source)
+}
+
+// unsetTTLs are the defects of a call that should have given its holder a longer lease.
+const unsetTTLs = "overlap/expired/inherited overlap/expired/not-refreshed overlap/expired/cut-short"
+
+// wasKeptFromRenewing reports whether a fault, and no bug of the renewal, has let a lease run out.
+func (o overlap) wasKeptFromRenewing(p *passing) bool {
+	isInForce := func(i impact.Impact) bool { return !i.ChangesClock() && i.InForceSince(p.ended) }
+	return o.isNamed("overlap/unrenewed/unanswered") ||
+		o.faults.Until(p.ended).Reaching(o.Machine(o.breach.Holder.Process)).Has(isInForce)
+}

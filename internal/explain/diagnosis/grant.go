@@ -1,0 +1,158 @@
+package diagnosis
+
+import (
+	"cmp"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/impact"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/tolerance"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
+)
+
+// acquire is a call that has succeeded although it was not its turn.
+type acquire struct {
+	*run
+
+	op          int
+	call, grant *history.Event
+	// last is its last request about the lock; nil if it sent none.
+	last *ledger.Entry
+}
+
+// unearnedGrant tells such acquires apart by what ended them.
+func (o overlap) unearnedGrant() *Diagnosis {
+	b := o.breach
+	if b.Rival != nil && o.isNamed(outOfTurn) {
+		a := o.acquireOf(b.Rival)
+		return firstOf(a.cancelled, a.failed, a.timedOut, a.predecessorLeft, a.disconnected, a.withoutOwnNode)
+	}
+	if b.How != ledger.Removed || o.Log.Servers > 1 {
+		return nil
+	}
+	a := o.acquireOf(b.Holder)
+	switch {
+	case a.last == b.Own.Writer && !a.last.Answered(a.grant.Time): // it had won, but could not know that
+		return firstOf(a.cancelled, a.failed)
+	case !b.Change.IsNode():
+	case b.Change.By.Time <= a.grant.Time:
+		return firstOf(a.cancelled, a.failed, a.timedOut, a.disconnected, a.withoutOwnNode)
+	case a.last != nil && a.last.Error == "" && a.last.Failed(a.grant.Time):
+		return a.failed()
+	case o.From(b.Change.By, b.Holder.Process): // the lock has cleaned up after the call
+		return a.cancelled()
+	}
+	return nil
+}
+
+const outOfTurn = "overlap/unchecked/no-write overlap/unchecked/wake-up overlap/unchecked/order overlap/unchecked/limit"
+
+func (r *run) acquireOf(g *ledger.Grant) acquire {
+	return acquire{run: r, op: g.Op, call: r.Invocation(g.Op), grant: r.Result(g.Op), last: g.Last}
+}
+
+// entered adds the grant to the facts of a flaw.
+func (a acquire) entered(d *Diagnosis) *Diagnosis {
+	d.Facts += sentence("; %s's acquire then returned success at %s", []any{a.call.Node, a.grant.Time})
+	d.Overrules = !a.isNamed("overlap/unchecked/*")
+	return d.blaming(a.explained.Source)
+}
+
+func (a acquire) cancelled() *Diagnosis {
+	for _, f := range a.faults.Until(a.grant.Time) {
+		if f.Effect == impact.Cancels && f.Machine == a.call.Node && f.From >= a.call.Time {
+			return a.entered(found(CancelEnters, "the call was cancelled at %s", f.From))
+		}
+	}
+	return nil
+}
+
+func (a acquire) timedOut() *Diagnosis {
+	if !a.isTimeUp() {
+		return nil
+	}
+	return a.entered(found(TimeoutEnters, "the call began at %s with a timeout of %s", a.call.Time,
+		quantity.Length(a.call.Wait)))
+}
+
+func (a acquire) isTimeUp() bool { return tolerance.TimedOut(a.call.Wait, a.grant.Time-a.call.Time) }
+
+func (a acquire) failed() *Diagnosis {
+	if a.isWatching() || a.isTimeUp() && a.last != nil && a.last.Faults == nil {
+		return nil
+	}
+	if own := a.ownNode(); own != nil && a.last != nil && a.last.Error == noNode && a.last.Addresses(own.Key) {
+		return nil
+	}
+	facts := a.failureOf(a.op, a.last)
+	if facts == "" {
+		return nil
+	}
+	return a.entered(&Diagnosis{Flaw: ErrorEnters, Facts: facts})
+}
+
+func (a acquire) isWatching() bool {
+	return a.last != nil && a.last.Watches() && a.last.Answered(a.grant.Time)
+}
+
+func (a acquire) predecessorLeft() *Diagnosis {
+	if !a.Log.ZooKeeper || !a.isWatching() || a.last.Lists() {
+		return nil
+	}
+	if a.last.Error == noNode {
+		return a.entered(found(PredecessorEnters, "%s was gone when it was to be watched at %s, but an older node was not",
+			a.last.Args[1], a.last.Time))
+	}
+	push := a.notification(a.last, a.grant.Time)
+	if push == nil {
+		return nil
+	}
+	return a.entered(found(PredecessorEnters, "the notification %s arrived at %s, while an older node still existed",
+		push.Reply, push.Arrived))
+}
+
+func (a acquire) disconnected() *Diagnosis {
+	if !a.isWatching() || a.notification(a.last, a.grant.Time) != nil {
+		return nil
+	}
+	at, broke := lastBetween(a.Log.Disconnects[a.call.Node], a.last.Time, a.grant.Time)
+	if !broke {
+		return nil
+	}
+	return a.entered(found(DisconnectEnters, "no notification came for the watch that was set at %s, and the "+
+		"connection ended at %s", a.last.Time, at))
+}
+
+// ownNode is the last that the thread had created by its grant; nil if there is none.
+func (a acquire) ownNode() (own *ledger.Version) {
+	for _, e := range a.Entries {
+		for _, v := range e.Versions {
+			if e.Time <= a.grant.Time && a.From(e, a.call.Process) && v.Exists() && v.Value.Ephemeral {
+				own = v
+			}
+		}
+	}
+	return own
+}
+
+func (a acquire) withoutOwnNode() *Diagnosis {
+	own := a.ownNode()
+	if own == nil || own.End() == nil || own.End().By.Time > a.grant.Time {
+		return nil
+	}
+	gone := own.End().By
+	switch {
+	case own.By.Sent < a.call.Time:
+		return a.entered(found(OwnNodeUnchecked, "the call created no node, and %s of an earlier call had been gone "+
+			"since %s", own.Key, gone.Time)).blaming(cmp.Or(a.Source(a.last), a.method(a.call)))
+	case a.last == nil || a.last.Time <= gone.Time:
+		return nil
+	case (a.last.Shows(own) || a.last.OnlyReads() && a.last.Mentions(own.Key)) && gone.Kind == evidence.Expired:
+		return a.entered(found(ServerListsOldNode, "%s was deleted with its session at %s, but %s still showed it at %s",
+			own.Key, gone.Time, a.last.Server, a.last.Time))
+	case gone.Kind == evidence.Expired && a.last.Session == gone.Session:
+		return nil // only a lagging server answers an expired session
+	}
+	return a.entered(found(OwnNodeUnchecked, "%s had been gone since %s", own.Key, gone.Time))
+}
