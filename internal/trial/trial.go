@@ -30,8 +30,12 @@ type Result struct {
 	LongestOverlap time.Duration  `json:",omitempty"`
 	// NotLinearizable says that the run has an overlap which no lock with its lease can have allowed.
 	NotLinearizable bool `json:",omitempty"`
+	// Symptoms are equal for the anomalies that probably have one cause.
+	Symptoms map[anomaly.Kind]string `json:",omitempty"`
 	// Failure says why the run did not finish. The anomalies before that still count.
 	Failure string `json:",omitempty"`
+	// FailedAt is the symptom of a failure of the lock's code.
+	FailedAt string `json:",omitempty"`
 	// Faults counts those that were injected, and Events is the length of the history.
 	Faults, Events int
 	// Steps counts the events of the simulator, of which a trace has several lines each.
@@ -57,11 +61,12 @@ func Check(setup *runner.Setup, o *runner.Outcome) anomaly.Report {
 func Read(setup *runner.Setup, o *runner.Outcome, stage int) *Result {
 	h := o.Timeline.History
 	report := Check(setup, o)
+	illegal := report.Linearizability().Violation
 	r := &Result{
 		LongestOverlap: report.LongestOverlap, Events: len(h.Events), Moments: o.Moments,
 		AwaitedReplicas: o.AwaitedReplicas, FixedLease: o.FixedLease, Failure: failure(h), Cost: costOf(h, &report),
 		TTL: o.TTL, Steps: o.Events, Overslept: o.Oversleep.After > 0,
-		NotLinearizable: report.Linearizability().Violation != nil,
+		NotLinearizable: illegal != nil, Symptoms: symptomsOf(h, &report, illegal), FailedAt: failureSymptom(h),
 	}
 	for _, a := range report.Anomalies {
 		r.Anomalies = append(r.Anomalies, a.Kind)

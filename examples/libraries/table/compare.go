@@ -76,7 +76,7 @@ func (c *comparer) compare(dir string, output io.Writer, arguments ...string) (c
 
 // search computes the cells that the flags select. By default, a cell gets at least as many seeds as it has had.
 func (c *comparer) search(stored cells.Table) (cells.Table, error) {
-	table, err := c.searchWith(c.dir, cmp.Or(*seeds, deepSeeds), namedColumns()...)
+	table, err := c.searchWith(c.dir, cmp.Or(*seeds, deepSeeds), c.columns()...)
 	if err != nil || *seeds != "" {
 		return table, err
 	}
@@ -92,6 +92,19 @@ func (c *comparer) search(stored cells.Table) (cells.Table, error) {
 		*cell = *deeper[0]
 	}
 	return table, nil
+}
+
+// columns are by default those of the catalog, which has only the ones that apply to every library of a server.
+func (c *comparer) columns() (names []string) {
+	if named := namedColumns(); len(named) > 0 {
+		return named
+	}
+	for _, column := range catalog.Columns {
+		if c.row.ZooKeeper || !column.ZooKeeperOnly {
+			names = append(names, column.Name)
+		}
+	}
+	return names
 }
 
 func (c *comparer) searchWith(dir, seeds string, columns ...string) (cells.Table, error) {

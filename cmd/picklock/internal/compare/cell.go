@@ -30,6 +30,10 @@ type cell struct {
 	// overlap that is not linearizable comes before any other.
 	witnesses map[result][]witness
 	saved     map[result]counterexample
+	// samples has the simplest run with each symptom. further has those that are explained, beyond the saved ones.
+	samples   map[symptom]witness
+	explained map[symptom]bool
+	further   []counterexample
 	// longestIdle is measured in the enumerated cases, with punctual waiters. In a drawn case it would only measure the
 	// drawn length. lateWaits are the runs with late waiters in which it seemed longest.
 	longestIdle time.Duration
@@ -40,6 +44,8 @@ type cell struct {
 	failsPlainly bool
 	// repeated says that the last stage has begun, see repeatOnTime.
 	repeated bool
+	// finished says that all its runs have been made and explained. An interrupted cell replaces one that was not.
+	finished, interrupted bool
 }
 
 // tally counts the runs of a cell or of a case.
@@ -89,7 +95,7 @@ const mostWitnesses = 5
 func newCell(l lock, fault string) *cell {
 	return &cell{
 		lock: l, fault: fault, tried: map[string]*triedCase{}, witnesses: map[result][]witness{},
-		saved: map[result]counterexample{},
+		saved: map[result]counterexample{}, samples: map[symptom]witness{}, explained: map[symptom]bool{},
 	}
 }
 
@@ -120,9 +126,10 @@ func (c *cell) leaveOut(tried *triedCase) {
 func (c *cell) add(tried *triedCase, of cases.Case, seed uint64, r *trial.Result) {
 	c.count(r)
 	tried.count(r)
+	w := witness{Case: of, Result: r, origin: tried.origin, group: tried.group, seed: seed}
 	for _, shown := range resultsToShow(r) {
-		all := append(slices.Clone(c.witnesses[shown]),
-			witness{Case: of, Result: r, origin: tried.origin, group: tried.group, seed: seed})
+		c.sample(shown, w)
+		all := append(slices.Clone(c.witnesses[shown]), w)
 		slices.SortFunc(all, func(a, b witness) int {
 			if shown == resultOverlap && a.NotLinearizable != b.NotLinearizable {
 				return ahead(a.NotLinearizable)
@@ -203,7 +210,7 @@ func resultOf(kind anomaly.Kind) result {
 
 // results is the verdict: whatever went wrong, or else whether anything was tested and what safety has cost.
 func (t *tally) results() (all []result) {
-	for _, r := range append(slices.Clip(anomalyResults), resultFailed) {
+	for _, r := range badResults {
 		if t.bad[r] > 0 {
 			all = append(all, r)
 		}
@@ -225,6 +232,9 @@ func (t *tally) results() (all []result) {
 func (c *cell) results() []result {
 	if c == nil {
 		return []result{resultElsewhere}
+	}
+	if c.interrupted {
+		return []result{resultInterrupted}
 	}
 	if c.failsPlainly && c.bad == nil && c.runs+c.addedNothing > 0 {
 		return []result{resultNoWorse}

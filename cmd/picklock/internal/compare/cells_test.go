@@ -22,6 +22,7 @@ func TestEachFaultDoesHarm(t *testing.T) {
 		"none":          {"zk/fair", resultStuck, "zk/fair-repaired"},
 		"long-work":     {"redis/getset-classic", resultOverlap, "redis/setnx-px"},
 		"timeout":       {"zk/fair", resultOverlap, "zk/fair-repaired"},
+		"reentry":       {"zk/fair", resultOverlap, "zk/fair-repaired"},
 		"crash":         {"redis/getset", resultOverlap, "redis/setnx-px"},
 		"pause":         {"redis/redlock", resultStale, "redis/setnx-px"},
 		"slow-request":  {"redis/setnx-px!no-validity-check", resultOverlap, "redis/setnx-px"},

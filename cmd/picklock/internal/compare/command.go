@@ -28,7 +28,8 @@ terminal lists each lock's flaws. The page adds plots, and a table that says
 `
 
 const helpAfterLegend = `
-Each bad result has a counterexample that "picklock replay" repeats.
+Each flaw and bad result has a counterexample that "picklock replay" repeats.
+An interrupt keeps the finished cells.
 
 Name some columns to run only those. Or print one with "picklock list
 compare/pause", change it, and pass the file. That works for a single case too,
@@ -102,13 +103,16 @@ func (c *command) run(cmd *cobra.Command, args []string) error {
 	counterexamples := &staging{folder: folder}
 	defer counterexamples.discard()
 	t, err := c.plan(cmd, args)
-	if err == nil {
-		err = c.fill(cmd, t, counterexamples)
-	}
 	if err != nil {
-		return interrupted(cmd, err, "the table was not finished, and nothing was written")
+		return interrupted(cmd, err, nothingFinished)
 	}
-	if err := c.write(cmd, t, counterexamples); err != nil {
+	err = c.fill(cmd, t, counterexamples)
+	if err != nil && cmd.Context().Err() != nil {
+		return writeFinishedCells(cmd, t, folder)
+	} else if err != nil {
+		return err
+	}
+	if err := c.write(cmd, t, folder); err != nil {
 		return interrupted(cmd, err, folder+" has the table and its counterexamples, but not all plots")
 	}
 	terminalOf(cmd).writeEnd(t, folder, func(dir string) string { return c.flags.In.Again("replay", dir) })
@@ -124,14 +128,20 @@ func (c *command) fill(cmd *cobra.Command, t *table, counterexamples *staging) e
 	out := terminalOf(cmd)
 	out.paragraph(introduction, "")
 	progress := save.NewProgress(cmd.ErrOrStderr(), "comparing")
-	count := func(begun, all int) { progress.Count(begun, all, "case group") }
-	err := t.fill(cmd.Context(), count, func(row int) error {
-		progress.End()
-		err := t.saveCounterexamples(cmd, t.rows[row], counterexamples)
-		if err == nil {
-			out.writeRow(t, row)
-		}
-		return err
+	err := t.fill(cmd.Context(), listener{
+		progress: func(begun, all int) { progress.Count(begun, all, "case group") },
+		cell: func(r row, c *cell) error {
+			progress.End()
+			err := cmp.Or(t.explainCell(cmd, r, c, counterexamples), cmd.Context().Err())
+			if err == nil && r.lock.family == usersLocks && !r.complete() {
+				writeCell(cmd.ErrOrStderr(), t, r, c)
+			}
+			return err
+		},
+		row: func(index int) error {
+			out.writeRow(t, index)
+			return nil
+		},
 	})
 	progress.End()
 	if err == nil {
@@ -141,18 +151,10 @@ func (c *command) fill(cmd *cobra.Command, t *table, counterexamples *staging) e
 }
 
 // write begins with the table, and renews its page after the plots, also if they have failed.
-func (c *command) write(cmd *cobra.Command, t *table, counterexamples *staging) error {
-	folder := counterexamples.folder
-	err := removeOutdated(folder)
-	if err == nil {
-		err = counterexamples.publish(t)
-	}
-	err = cmp.Or(t.writeFiles(folder), err)
-	if err != nil {
-		return cli.Internal(err)
-	}
-	if !c.plots {
-		return nil
+func (c *command) write(cmd *cobra.Command, t *table, folder string) error {
+	err := t.replaceFiles(folder)
+	if err != nil || !c.plots {
+		return err
 	}
 	plots, err := c.drawPlots(cmd, t, folder)
 	return cmp.Or(err, t.savePage(folder, plots))

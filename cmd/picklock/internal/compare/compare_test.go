@@ -32,9 +32,13 @@ func searched(t testing.TB, seeds, draws int, locks []string, faults ...string) 
 	return table
 }
 
+var deaf = listener{
+	progress: func(int, int) {}, cell: func(row, *cell) error { return nil }, row: func(int) error { return nil },
+}
+
 func fill(t testing.TB, table *table) {
 	t.Helper()
-	if err := table.fill(t.Context(), func(int, int) {}, func(int) error { return nil }); err != nil {
+	if err := table.fill(t.Context(), deaf); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -61,10 +61,22 @@ func (c *cell) addBeyond(tried *triedCase, of cases.Case, seed uint64, r, contro
 // creditControls gives the bad controls of a row to their columns, once all its searches have ended. Until then they
 // would end a search at a point that depends on the order of the runs.
 func (s *schedule) creditControls(r row) {
+	for _, c := range r.applicable() {
+		c.pending++ // a repeated run may have been made already, and end at once
+	}
+	for _, c := range s.table.creditControls(r) {
+		c.finished = false
+		s.repeatWitnesses(c)
+	}
+	for _, c := range r.applicable() {
+		c.pending--
+	}
+}
+
+func (t *table) creditControls(r row) (changed []*cell) {
 	var all []badControl
 	for _, c := range r.applicable() {
 		all = append(all, c.badControls...)
-		c.pending++ // a repeated run may have been made already, and end at once
 	}
 	slices.SortFunc(all, func(a, b badControl) int {
 		return cmp.Or(a.result.Events-b.result.Events, cmp.Compare(a.seed, b.seed), cmp.Compare(a.origin, b.origin),
@@ -72,18 +84,18 @@ func (s *schedule) creditControls(r row) {
 	})
 	failsPlainly := slices.ContainsFunc(all, func(b badControl) bool { return b.Column == cases.PlainContention })
 	for i, c := range r.cells {
-		if c == nil || !s.table.columns[i].BuiltIn {
+		if c == nil || c.interrupted || !t.columns[i].BuiltIn {
 			continue
 		}
 		if c.credit(all) {
-			s.repeatWitnesses(c)
+			changed = append(changed, c)
 		}
 		failsPlainly = failsPlainly || c.fault == cases.PlainContention && c.broken()
 	}
 	for _, c := range r.applicable() {
 		c.failsPlainly = failsPlainly
-		c.pending--
 	}
+	return changed
 }
 
 // credit adds the controls that belong to the cell and have a result that it lacks. Most are its own cases anyway.

@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"image/color"
@@ -41,6 +42,19 @@ var fills = map[result]color.Color{
 	resultFailed:  color.NRGBA{R: 200, G: 200, B: 200, A: 255},
 
 	resultNotLinearizable: color.NRGBA{R: 232, G: 122, B: 72, A: 255},
+}
+
+// replaceFiles puts the table and its counterexamples in the place of an earlier one.
+func (t *table) replaceFiles(folder string) error {
+	err := removeOutdated(folder)
+	if err == nil {
+		err = publish(t, folder)
+	}
+	err = cmp.Or(t.writeFiles(folder), err)
+	if err != nil {
+		return cli.Internal(err)
+	}
+	return nil
 }
 
 func (t *table) writeFiles(folder string) error {

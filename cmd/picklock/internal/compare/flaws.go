@@ -9,20 +9,13 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/explain/diagnosis"
 )
 
-// diagnosis is why one run went wrong.
-type diagnosis struct {
-	// headline is the same for all runs with that cause. It is "" if the facts of the run give it no name.
-	headline string
-	line     string // of the lock, as "lock.go:45"; "" if none is to blame
-	// overlap is the second verdict on the overlap that it led to; "" if it led to none.
-	overlap checker.Result
-}
-
-// flaw is a cause that a lock's counterexamples share. A lock can have more flaws than its counterexamples show.
+// flaw is a bug that some of a lock's counterexamples share. A lock can have more flaws than they show.
 type flaw struct {
-	headline  string
+	diagnosis.Flaw
+
 	lines     []string
 	sightings []sighting
 }
@@ -32,62 +25,116 @@ type sighting struct {
 	column column
 	// results are what it led to, the worst first.
 	results []result
-	// overlap is as in diagnosis, and saved is the counterexample of the worst result.
-	overlap checker.Result
-	saved   counterexample
+	// shown is the counterexample that stands for it.
+	shown counterexample
 }
 
 const (
 	unnamedCause     = "the cause has no name; the counterexample has the facts"
-	noCounterexample = "the cause is unknown, since the run did not repeat"
+	noCounterexample = "the cause is unknown, since the run was not repeated"
+	serverLead       = "What the server loses or ends early:"
 )
 
-// flaws groups the bad results of a row by their causes. The worst come first, and then those that most faults showed.
-func (t *table) flaws(r row) (all []*flaw) {
+// flaws groups the counterexamples of a row. The flaws that need no fault come first, then the worst, and then those
+// that most faults showed.
+func (t *table) flaws(r row) (own, ofServer []*flaw) {
+	var all []*flaw
 	for k, c := range r.cells {
-		for _, bad := range anomalyResults {
-			if c == nil || c.bad[bad] == 0 {
-				continue
-			}
-			saved := c.saved[bad]
-			headline := cmp.Or(saved.headline, unnamedCause)
-			if saved.place == "" {
-				headline = noCounterexample
-			}
-			i := slices.IndexFunc(all, func(f *flaw) bool { return f.headline == headline })
+		for _, seen := range c.flawedRuns() {
+			i := slices.IndexFunc(all, func(f *flaw) bool { return f.Flaw == seen.flaw })
 			if i < 0 {
-				i, all = len(all), append(all, &flaw{headline: headline})
+				i, all = len(all), append(all, &flaw{Flaw: seen.flaw})
 			}
-			all[i].add(t.columns[k], bad, saved)
+			all[i].add(t.columns[k], seen)
 		}
 	}
 	slices.SortStableFunc(all, func(a, b *flaw) int {
+		if a.needsNoFault() != b.needsNoFault() {
+			return ahead(a.needsNoFault())
+		}
 		return cmp.Or(a.effects()[0].rank-b.effects()[0].rank, len(b.sightings)-len(a.sightings))
 	})
+	for _, f := range all {
+		if f.OfServer {
+			ofServer = append(ofServer, f)
+		} else {
+			own = append(own, f)
+		}
+	}
+	return own, ofServer
+}
+
+// flawedRuns has a headline for each counterexample, and a stand-in for each result without one. It takes a nil cell.
+func (c *cell) flawedRuns() (all []counterexample) {
+	if c == nil {
+		return nil
+	}
+	for _, seen := range c.counterexamples() {
+		if seen.result != resultFailed || seen.flaw.Headline != "" { // a command that is not simulated is no flaw
+			seen.flaw.Headline = cmp.Or(seen.flaw.Headline, unnamedCause)
+			all = append(all, seen)
+		}
+	}
+	for _, r := range anomalyResults {
+		if c.bad[r] > 0 && !slices.ContainsFunc(all, func(seen counterexample) bool { return seen.result == r }) {
+			w := c.witnesses[r][0]
+			unknown := diagnosis.Flaw{Headline: noCounterexample}
+			all = append(all, counterexample{result: r, flaw: unknown, name: w.fullName(), seed: w.seed})
+		}
+	}
 	return all
 }
 
-// add needs the results of a column one after the other, the worst first.
-func (f *flaw) add(in column, r result, saved counterexample) {
-	if line := saved.line; line != "" && !slices.Contains(f.lines, line) {
-		f.lines = append(f.lines, line)
+// add needs the counterexamples of a column one after the other.
+func (f *flaw) add(in column, seen counterexample) {
+	if seen.line != "" && !slices.Contains(f.lines, seen.line) {
+		f.lines = append(f.lines, seen.line)
 		slices.SortFunc(f.lines, func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) })
 	}
-	if last := len(f.sightings) - 1; last >= 0 && f.sightings[last].column.name == in.name {
-		f.sightings[last].results = append(f.sightings[last].results, r)
-		return
+	if len(f.sightings) == 0 || f.sightings[len(f.sightings)-1].column.name != in.name {
+		f.sightings = append(f.sightings, sighting{column: in, shown: seen})
 	}
-	s := sighting{column: in, results: []result{r}, overlap: saved.overlap, saved: saved}
-	if r != resultOverlap && s.overlap != "" { // a stale write that follows from an overlap
-		s.results = []result{resultOverlap, r}
+	s := &f.sightings[len(f.sightings)-1]
+	if seen.isClearerThan(s.shown) {
+		s.shown = seen
 	}
-	f.sightings = append(f.sightings, s)
+	s.results = slices.DeleteFunc(slices.Clone(badResults), func(r result) bool {
+		return !seen.has(r) && !slices.Contains(s.results, r)
+	})
+}
+
+func (c counterexample) has(r result) bool {
+	return r == c.result || r == resultOverlap && c.overlap != "" || r == resultStale && c.withStaleWrite
+}
+
+// needsNoFault is said only of a run that is saved and has punctual waiters, since a late one is as good as paused.
+func (c counterexample) needsNoFault() bool { return c.faultless && !c.late && c.place != "" }
+
+func (f *flaw) needsNoFault() bool { return f.effects()[0].needsNoFault() }
+
+func (c counterexample) isClearerThan(other counterexample) bool {
+	switch {
+	case c.needsNoFault() != other.needsNoFault():
+		return c.needsNoFault()
+	case (c.place == "") != (other.place == ""):
+		return c.place != ""
+	case c.resent != other.resent:
+		return other.resent
+	}
+	return slices.Index(secondVerdicts, c.overlap) < slices.Index(secondVerdicts, other.overlap)
+}
+
+func (s sighting) String() string {
+	if s.shown.resent {
+		return s.column.phrase() + " (resent command)"
+	}
+	return s.column.phrase()
 }
 
 // sentence is the headline with the lines to look at.
 func (f *flaw) sentence() string {
-	first, size := utf8.DecodeRuneInString(f.headline)
-	text := string(unicode.ToUpper(first)) + f.headline[size:]
+	first, size := utf8.DecodeRuneInString(f.Headline)
+	text := string(unicode.ToUpper(first)) + f.Headline[size:]
 	if f.lines != nil {
 		text += " (" + strings.Join(f.lines, ", ") + ")"
 	}
@@ -105,15 +152,32 @@ var secondVerdicts = []checker.Result{checker.Violated, checker.Holds, checker.U
 
 func (f *flaw) effects() (all []effect) {
 	for _, s := range f.sightings {
-		rank := slices.Index(anomalyResults, s.results[0])*len(secondVerdicts) + slices.Index(secondVerdicts, s.overlap)
+		rank := slices.Index(badResults, s.results[0])*len(secondVerdicts) + slices.Index(secondVerdicts, s.shown.overlap)
 		i := slices.IndexFunc(all, func(e effect) bool { return e.rank == rank })
 		if i < 0 {
 			i, all = len(all), append(all, effect{rank: rank})
 		}
 		all[i].sightings = append(all[i].sightings, s)
 	}
-	slices.SortFunc(all, func(a, b effect) int { return a.rank - b.rank })
+	slices.SortFunc(all, func(a, b effect) int {
+		if a.needsNoFault() != b.needsNoFault() {
+			return ahead(a.needsNoFault())
+		}
+		return a.rank - b.rank
+	})
 	return all
+}
+
+func (e effect) needsNoFault() bool {
+	return slices.ContainsFunc(e.sightings, func(s sighting) bool { return s.shown.needsNoFault() })
+}
+
+// lead comes before the names of the columns.
+func (e effect) lead() string {
+	if e.needsNoFault() {
+		return "needs no fault, seen with"
+	}
+	return "seen with"
 }
 
 // verdictPhrases follow the name of an overlap.
@@ -124,7 +188,7 @@ var verdictPhrases = map[checker.Result]string{
 // String is, for example, "two holders, not linearizable (also stale write)".
 func (e effect) String() string {
 	first := e.sightings[0]
-	text := first.results[0].name + verdictPhrases[first.overlap]
+	text := first.results[0].name + verdictPhrases[first.shown.overlap]
 	further := slices.DeleteFunc(slices.Clone(anomalyResults), func(r result) bool {
 		return !slices.ContainsFunc(e.sightings, func(s sighting) bool { return slices.Contains(s.results[1:], r) })
 	})
@@ -142,12 +206,13 @@ type otherResult struct {
 
 // leads have the name of their result, and need no legend.
 var leads = map[result]string{
-	resultFailed:    "A run failed with",
-	resultNoWorse:   "Fails in plain contention, and is no worse with",
-	resultNotTested: "Not tested with",
-	resultFenced:    "Needs tokens, which the data store must check, with",
-	resultGivesUp:   "A holder gives up its work with",
-	resultOK:        "Ok, as far as tested, with",
+	resultFailed:      "A run failed with",
+	resultNoWorse:     "Fails in plain contention, and is no worse with",
+	resultNotTested:   "Not tested with",
+	resultFenced:      "Needs tokens, which the data store must check, with",
+	resultGivesUp:     "A holder gives up its work with",
+	resultInterrupted: "Interrupted before",
+	resultOK:          "Ok, as far as tested, with",
 }
 
 func (t *table) otherResults(r row) (all []otherResult) {

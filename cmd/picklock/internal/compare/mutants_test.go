@@ -13,9 +13,8 @@ import (
 
 // beyondTheTable lists the mutants that cannot get a worse row, by the reason.
 var beyondTheTable = map[string][]string{
-	"needs a re-acquire, threads or equal owner IDs": {
-		"reentry-without-compare", "relative-count", "reentry-after-loss", "failed-unlock-keeps-level",
-		"inner-release-frees", "owner-blind", "owner-by-name-only",
+	"needs a fault during a re-acquire": {
+		"reentry-without-compare", "relative-count", "failed-unlock-keeps-level",
 	},
 	"needs a fault or a server state that has no column": {
 		"refused-unlock-keeps-hold", "string-order", "foreign-nodes-counted", "requested-timeout", "counter-trusted",
@@ -28,7 +27,7 @@ var beyondTheTable = map[string][]string{
 		"broken-subscription-ignored", "cleanup-of-granted-only", "context-ignored", "redis/locker!release-not-retried",
 	},
 	"only misreports; the holder still has its deadline": {
-		"no-loss-report", "no-loss-signal", "resent-release-lost", "error-is-taken",
+		"no-loss-report", "no-loss-signal", "resent-release-lost", "error-is-taken", "reentry-after-loss",
 	},
 }
 
@@ -99,9 +98,12 @@ func optionFor(a impl.Ablation) string {
 // columnsOfLock begins with those that show the most mutants.
 func columnsOfLock(lock string) []string {
 	first := []string{"none", "long-work", "timeout", "pause", "slow-request", "lost-reply"}
+	if entry, err := runner.Catalogue().Lookup(strings.Split(lock, ":")[0]); err == nil && entry.Guarantees.Reentrant {
+		first = slices.Insert(first, 0, "reentry")
+	}
 	return append(first, slices.DeleteFunc(slices.Clone(cases.Names), func(name string) bool {
 		needsZooKeeper := name == "session-expiry" || name == "isolated-server"
-		return slices.Contains(first, name) || needsZooKeeper && strings.HasPrefix(lock, "redis/")
+		return slices.Contains(first, name) || name == "reentry" || needsZooKeeper && strings.HasPrefix(lock, "redis/")
 	})...)
 }
 

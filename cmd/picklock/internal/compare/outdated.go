@@ -21,7 +21,7 @@ const runsFolder = "runs"
 // isResultFolder reports whether a directory has a name that freePlace can have given it.
 func isResultFolder(name string) bool {
 	key := numberSuffix.ReplaceAllString(name, "")
-	return slices.ContainsFunc(anomalyResults, func(r result) bool { return r.key == key })
+	return slices.ContainsFunc(badResults, func(r result) bool { return r.key == key })
 }
 
 var numberSuffix = regexp.MustCompile(`-\d+$`)

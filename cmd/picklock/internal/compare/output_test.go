@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"os"
@@ -15,6 +16,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/anomaly"
+	"github.com/picklock-dev/picklock/internal/explain/diagnosis"
 	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/scenarios"
 )
@@ -23,7 +25,9 @@ import (
 func sample(rows ...[2]string) *table {
 	t := &table{seeds: scenarios.SeedsUpTo(10)}
 	for i := range strings.Fields(rows[0][1]) {
-		t.columns = append(t.columns, column{&cases.Column{Word: Prefix + cases.Names[i]}, cases.Names[i], rows[0][0]})
+		t.columns = append(t.columns, column{
+			Column: &cases.Column{Word: Prefix + cases.Names[i]}, name: cases.Names[i], about: rows[0][0],
+		})
 	}
 	for _, written := range rows {
 		r := row{lock: lock{NamedLock: source.NamedLock{Name: written[0]}}}
@@ -63,32 +67,39 @@ const everyKind = "ok ? OWS F O*WS OWS OWS OWS OWS OW OW OW OWR OWSR OWS -"
 
 func TestRowInWords(t *testing.T) {
 	table := sample([2]string{"mine", "ok ? O*W OW S O* R -"})
-	race := diagnosis{headline: "a race", line: "lock.go:20", overlap: checker.Violated}
-	save := func(column int, r result, d diagnosis) {
-		table.rows[0].cells[column].saved[r] = counterexample{diagnosis: d, place: "saved"}
+	race, expiry := diagnosis.Flaw{Headline: "a race"}, diagnosis.Flaw{Headline: "an expiry"}
+	save := func(column int, r result, c counterexample) {
+		c.result, c.place = r, "saved"
+		table.rows[0].cells[column].saved[r] = c
 	}
-	save(2, resultOverlap, race)
-	save(2, resultStale, race)
-	save(3, resultOverlap, diagnosis{headline: "an expiry", overlap: checker.Holds})
-	save(3, resultStale, diagnosis{headline: "a race", line: "lock.go:9", overlap: checker.Holds})
-	save(4, resultStuck, diagnosis{})
-	save(5, resultOverlap, race)
+	save(2, resultOverlap, counterexample{flaw: race, line: "lock.go:20", overlap: checker.Violated})
+	save(2, resultStale, counterexample{flaw: race, overlap: checker.Violated, faultless: true, late: true})
+	save(3, resultOverlap, counterexample{flaw: expiry, overlap: checker.Holds, faultless: true})
+	save(3, resultStale, counterexample{flaw: race, line: "lock.go:9", overlap: checker.Holds})
+	save(4, resultStuck, counterexample{})
+	save(5, resultOverlap, counterexample{flaw: diagnosis.ServerLosesHold, overlap: checker.Violated})
+	table.rows[0].cells[5].further = []counterexample{
+		{result: resultOverlap, flaw: race, overlap: checker.Violated, resent: true},
+	}
 	var out strings.Builder
 	terminal{out: &out}.writeRow(table, 0)
 	const want = `
 YOUR LOCKS
 
 mine: a lease of 10s (6 histories)
-  1. A race (lock.go:9, lock.go:20)
+  1. An expiry
+     two holders, but linearizable; needs no fault, seen with reentry
+  2. A race (lock.go:9, lock.go:20)
      two holders, not linearizable (also stale write); seen with timeout,
-       slow-request
-     two holders, but linearizable (also stale write); seen with crash
-  2. An expiry
-     two holders, but linearizable; seen with crash
+       pause (resent command)
+     two holders, but linearizable (also stale write); seen with reentry
   3. The cause has no name; the counterexample has the facts
-     stuck; seen with pause
-  4. The cause is unknown, since the run did not repeat
-     token refused; seen with lost-request
+     stuck; seen with crash
+  4. The cause is unknown, since the run was not repeated
+     token refused; seen with slow-request
+  What the server loses or ends early:
+   - The server loses a holder's key or node
+     two holders, not linearizable; seen with pause
   Not tested with: long-work
   Ok, as far as tested, with: plain contention
 `
@@ -117,13 +128,15 @@ func TestTextFitsItsWidth(t *testing.T) {
 func TestRowsAreToldWhenComplete(t *testing.T) {
 	table := planned(t, 1, []string{"redis/setnx-px", "zk/herd", "zk/polling"}, "long-work")
 	var order, runsThen []int
-	err := table.fill(t.Context(), func(int, int) {}, func(row int) error {
+	l := deaf
+	l.row = func(row int) error {
 		order, runsThen = append(order, row), append(runsThen, histories(table.rows[row].applicable()))
 		if last := histories(table.rows[2].applicable()); row == 0 && last > 0 {
 			t.Errorf("the last row had %d runs by then", last)
 		}
 		return nil
-	})
+	}
+	err := table.fill(t.Context(), l)
 	if err != nil || !slices.Equal(order, []int{0, 1, 2}) {
 		t.Fatal(order, err)
 	}
@@ -137,7 +150,7 @@ func TestRowsAreToldWhenComplete(t *testing.T) {
 // What was not tested is neither survived nor fatal.
 func TestSummary(t *testing.T) {
 	table := sample([2]string{"a", "ok O O ? S ok"}, [2]string{"b", "ok W F O - ?"}, [2]string{"c", "O R O O - ?"})
-	if got := table.fatalFaults(); !slices.Equal(got, []string{"long-work", "pause"}) {
+	if got := table.fatalFaults(); !slices.Equal(got, []string{"long-work", "crash"}) {
 		t.Errorf("no lock survives %v", got)
 	}
 }
@@ -148,12 +161,12 @@ func TestInterruptKeepsTheTable(t *testing.T) {
 	cmd, counterexamples := &cobra.Command{}, &staging{folder: dir}
 	cmd.SetContext(ctx)
 	cmd.SetErr(io.Discard)
-	if err := table.saveCounterexamples(cmd, table.rows[0], counterexamples); err != nil {
+	if err := table.explainCell(cmd, table.rows[0], table.rows[0].cells[0], counterexamples); err != nil {
 		t.Fatal(err)
 	}
 	interrupt()
 	withPlots := &command{flags: source.SearchFlags{In: &source.LockSource{}}, plots: true}
-	if withPlots.write(cmd, table, counterexamples) == nil {
+	if withPlots.write(cmd, table, dir) == nil {
 		t.Error("the interrupt is not reported")
 	}
 	report := "runs/long-work/redis-getset-classic/overlap/report.html"
@@ -167,11 +180,35 @@ func TestInterruptKeepsTheTable(t *testing.T) {
 	}
 }
 
+func TestInterruptKeepsFinishedCells(t *testing.T) {
+	dir := t.TempDir()
+	for _, written := range []string{dir, filepath.Join(dir, partialFolder)} { // the second must not replace the first
+		table := planned(t, 1, []string{"redis/getset-classic", "zk/polling"}, "long-work", "timeout")
+		ctx, interrupt := context.WithCancel(t.Context())
+		cmd, l := quietCommand(ctx), deaf
+		l.cell = func(r row, c *cell) error {
+			defer interrupt()
+			return cmp.Or(ctx.Err(), table.explainCell(cmd, r, c, &staging{folder: dir}))
+		}
+		if table.fill(ctx, l) == nil || writeFinishedCells(cmd, table, dir) == nil {
+			t.Error("the interrupt is not reported")
+		}
+		records, err := os.ReadFile(filepath.Join(written, "compare.csv"))
+		if strings.Count(string(records), "\n") != 2 || table.rows[0].cells[1].results()[0] != resultInterrupted {
+			t.Errorf("want only the first cell: %v\n%s", err, records)
+		}
+		if _, err := os.Stat(filepath.Join(written, "runs/long-work/redis-getset-classic/overlap/replay.txt")); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
 func TestUnfinishedTableLeavesNothing(t *testing.T) {
 	table, dir := filled(t, 1, []string{"redis/getset-classic"}, "long-work"), filepath.Join(t.TempDir(), "new")
 	cmd, counterexamples := &cobra.Command{}, &staging{folder: dir}
 	cmd.SetContext(t.Context())
-	if err := table.saveCounterexamples(cmd, table.rows[0], counterexamples); err != nil || counterexamples.kept == 0 {
+	err := table.explainCell(cmd, table.rows[0], table.rows[0].cells[0], counterexamples)
+	if err != nil || counterexamples.kept == 0 {
 		t.Fatal(counterexamples.kept, err)
 	}
 	counterexamples.discard()

@@ -23,25 +23,25 @@ var pageSource string
 const pageFigureWidth = 110 * vg.Millimeter
 
 type pageData struct {
-	Theme    template.CSS
-	Intro    string
-	Columns  []pageTerm
-	Rows     []pageRow
-	Legend   []pageLabel
-	Summary  []string
-	Details  []pageDetails
-	Failures []string
-	Plots    []pagePlot
+	Theme             template.CSS
+	Intro, ServerLead string
+	Columns           []pageTerm
+	Rows              []pageRow
+	Legend            []pageLabel
+	Summary           []string
+	Details           []pageDetails
+	Failures          []string
+	Plots             []pagePlot
 }
 
 type pageTerm struct{ Name, Phrase, About string }
 
 type pageRow struct {
-	Name, Heading string
-	Notes         []string
-	Cells         [][]pageLabel
-	Flaws         []pageFlaw
-	Others        []string
+	Name, Heading   string
+	Notes           []string
+	Cells           [][]pageLabel
+	Flaws, OfServer []pageFlaw
+	Others          []string
 }
 
 type pageFlaw struct {
@@ -49,10 +49,10 @@ type pageFlaw struct {
 	Effects  []pageEffect
 }
 
-// pageEffect links each fault to its counterexample.
+// pageEffect links each fault to its counterexample, if that is saved.
 type pageEffect struct {
-	Text, Class string
-	Faults      []pageLabel
+	Text, Class, Lead string
+	Faults            []pageLabel
 }
 
 // pageLabel shows a result. Link leads to the details of its cell.
@@ -68,7 +68,7 @@ type pagePlot struct {
 }
 
 func (t *table) writePage(w io.Writer, plots []plot) error {
-	page := pageData{Theme: template.CSS(theme.CSS), Intro: introduction, Summary: t.summary()}
+	page := pageData{Theme: template.CSS(theme.CSS), Intro: introduction, ServerLead: serverLead, Summary: t.summary()}
 	for _, failure := range t.failures() {
 		page.Failures = append(page.Failures, visible.Line(failure))
 	}
@@ -77,10 +77,14 @@ func (t *table) writePage(w io.Writer, plots []plot) error {
 	}
 	for i, r := range t.rows {
 		shown := pageRow{Name: visible.Line(r.lock.String()), Notes: t.notes(r), Heading: t.heading(i)}
-		shown.Flaws, shown.Others = t.pageFlaws(r)
+		own, ofServer := t.flaws(r)
+		shown.Flaws, shown.OfServer = pageFlaws(own), pageFlaws(ofServer)
+		for _, o := range t.otherResults(r) {
+			shown.Others = append(shown.Others, o.lead+": "+strings.Join(o.faults, ", "))
+		}
 		for k, c := range r.cells {
 			id := ""
-			if c != nil {
+			if c != nil && !c.interrupted {
 				id = fmt.Sprintf("%s-%d", c.fault, i+1)
 				page.Details = append(page.Details, c.details(id, page.Columns[k].About))
 			}
@@ -113,24 +117,21 @@ func pageLabels(c *cell, id string) (all []pageLabel) {
 	return all
 }
 
-func (t *table) pageFlaws(r row) (flaws []pageFlaw, others []string) {
-	for _, f := range t.flaws(r) {
+func pageFlaws(flaws []*flaw) (all []pageFlaw) {
+	for _, f := range flaws {
 		shown := pageFlaw{Sentence: visible.Line(f.sentence())}
 		for _, e := range f.effects() {
-			effect := pageEffect{Text: e.String(), Class: e.sightings[0].results[0].key}
+			effect := pageEffect{Text: e.String(), Class: e.sightings[0].results[0].key, Lead: e.lead()}
 			for _, s := range e.sightings {
-				fault := pageLabel{Text: s.column.phrase(), Title: s.saved.summary}
-				if s.saved.place != "" {
-					fault.Link = s.saved.link(cli.ReportFile)
+				fault := pageLabel{Text: s.String(), Title: fmt.Sprintf("Seed %d of %s", s.shown.seed, s.shown.name)}
+				if s.shown.place != "" {
+					fault.Link, fault.Title = s.shown.link(cli.ReportFile), s.shown.summary
 				}
 				effect.Faults = append(effect.Faults, fault)
 			}
 			shown.Effects = append(shown.Effects, effect)
 		}
-		flaws = append(flaws, shown)
+		all = append(all, shown)
 	}
-	for _, o := range t.otherResults(r) {
-		others = append(others, o.lead+": "+strings.Join(o.faults, ", "))
-	}
-	return flaws, others
+	return all
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -35,6 +36,7 @@ func (c *command) plan(cmd *cobra.Command, words []string) (*table, error) {
 	if err := c.probe(cmd, t, locks); err != nil {
 		return nil, err
 	}
+	t.preemptingCommand = c.preemptingCommand(locks)
 	maker := &cases.Maker{}
 	for _, l := range locks {
 		r := row{lock: l, cells: make([]*cell, len(files))}
@@ -54,6 +56,15 @@ func (c *command) plan(cmd *cobra.Command, words []string) (*table, error) {
 	return t, t.checkColumns(len(words) > 0)
 }
 
+// preemptingCommand leaves out Node, whose code runs on one thread. The plain build of a Go lock cannot preempt it.
+func (c *command) preemptingCommand(locks []lock) string {
+	in := c.flags.In.Pkg
+	if in == nil || locks[0].family != usersLocks || strings.HasPrefix(locks[0].Name, "node/") {
+		return ""
+	}
+	return visible.Shell(append([]string{cli.ProgramName(), "run", "--in", in.Name}, in.Flags...)...)
+}
+
 func (c *command) checkOptions(locks []lock) error {
 	for _, l := range locks {
 		s, err := l.parse("", []byte(loneAcquire))
@@ -67,14 +78,15 @@ func (c *command) checkOptions(locks []lock) error {
 	return nil
 }
 
-// cellFor returns nil if the column is for the other kind of server. It gives the column the name that its file has.
+// cellFor returns nil if the column does not apply to the lock. It gives the column the name that its file has.
 func (t *table) cellFor(l lock, col *column, maker *cases.Maker) (*cell, error) {
 	s, err := l.parse(col.Word, col.Text)
 	if err != nil {
 		return nil, err
 	}
 	col.name, col.about = s.Name, strings.Join(strings.Fields(s.About), " ")
-	if s.Server != l.entry.Backend {
+	col.fitsAServer = col.fitsAServer || s.Server == l.entry.Backend
+	if s.Server != l.entry.Backend || !col.AppliesTo(s, l.entry.Guarantees) {
 		return nil, nil
 	}
 	if s.Cases != "" {
@@ -97,11 +109,12 @@ func (t *table) cellFor(l lock, col *column, maker *cases.Maker) (*cell, error) 
 	if l.isBuiltInRow() && col.BuiltIn && c.lease == builtInLease && t.seeds.Len() <= defaultSeeds {
 		c.search.drawsPerSeed = builtInDrawsPerSeed
 	}
-	c.groups, err = maker.Groups(col.Column, s, l.Name)
+	declared := col.For(l.entry.Guarantees)
+	c.groups, err = maker.Groups(declared, s, l.Name)
 	if err != nil {
 		return nil, err
 	}
-	c.search.Search, err = maker.Search(col.Column, s, l.Name)
+	c.search.Search, err = maker.Search(declared, s, l.Name)
 	return c, err
 }
 
@@ -115,6 +128,9 @@ func (t *table) checkColumns(named bool) error {
 		}
 		if slices.ContainsFunc(t.rows, func(r row) bool { return r.cells[i] != nil }) {
 			continue
+		} else if named && c.fitsAServer {
+			return cli.Usage("%s needs a lock that is declared reentrant or to have a shared handle; declare that, or "+
+				"leave it out", c.Word)
 		} else if named {
 			return cli.Usage("%s is for a server that none of the locks uses; leave it out, or name other locks", c.Word)
 		}

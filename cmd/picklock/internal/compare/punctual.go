@@ -27,7 +27,7 @@ func (s *schedule) repeatOnTime(c *cell) {
 }
 
 func (s *schedule) repeatWitnesses(c *cell) {
-	for _, r := range anomalyResults {
+	for _, r := range badResults {
 		s.repeatWitness(c, r, 0, func() {}) // it stays in its cell, and its counterexample says that waiters were late
 	}
 }

@@ -24,7 +24,7 @@ func repeatedCell(t *testing.T, late trial.Result, onTime func(seed uint64) tria
 	for seed := range scenarios.SeedsUpTo(3).All() {
 		c.add(c.record(0, of), of, seed, new(late))
 	}
-	s := &schedule{table: table, punctual: map[string]*sharedRun{}, complete: func(int) error { return nil }}
+	s := &schedule{table: table, punctual: map[string]*sharedRun{}, listener: deaf}
 	c.search.Search = nil
 	s.repeatOnTime(c)
 	for len(s.ready) > 0 {

@@ -46,12 +46,18 @@ var (
 
 	resultNoWorse   = result{"no worse", "no-worse", "the lock fails in plain contention, and the fault added nothing", ""}
 	resultNotTested = result{"not tested", "not-tested", "no fault hit a contended lock that works without it", ""}
-	resultElsewhere = result{"-", "elsewhere", "the fault is for the other kind of server", ""}
+	resultElsewhere = result{
+		"-", "elsewhere", "the column is for the other kind of server, or for a use that the lock does not declare", "",
+	}
+	resultInterrupted = result{"not run", "not-run", "the command was interrupted before it had finished the cell", ""}
 
 	goodResults    = []result{resultOK, resultFenced, resultGivesUp}
 	anomalyResults = []result{resultOverlap, resultStale, resultStuck, resultRefused}
-	// resultsWithoutFlaw are those that have no counterexample, the worst first.
-	resultsWithoutFlaw = []result{resultFailed, resultNoWorse, resultNotTested, resultFenced, resultGivesUp, resultOK}
+	badResults     = append(slices.Clip(anomalyResults), resultFailed)
+	// resultsWithoutFlaw are those that a row lists by their columns, the worst first.
+	resultsWithoutFlaw = []result{
+		resultFailed, resultNoWorse, resultNotTested, resultFenced, resultGivesUp, resultOK, resultInterrupted,
+	}
 )
 
 func namesOf(results []result) (names []string) {
@@ -83,7 +89,7 @@ func (c *cell) shownResults() []result {
 // fullLegend has an overlap before its refinement, and "ok" after the results that it rules out.
 var fullLegend = []result{
 	resultOverlap, resultNotLinearizable, resultStale, resultStuck, resultRefused, resultOK, resultFenced, resultGivesUp,
-	resultNoWorse, resultFailed, resultNotTested, resultElsewhere,
+	resultNoWorse, resultFailed, resultNotTested, resultInterrupted, resultElsewhere,
 }
 
 // legend lists the results that the table has.

@@ -37,20 +37,27 @@ type schedule struct {
 	err   error
 	// punctual has the runs in which no waiter oversleeps.
 	punctual map[string]*sharedRun
-	// complete has been told of so many rows, and so many have had their controls credited.
-	complete       func(row int) error
+	listener listener
+	// The listener has been told of so many rows, and so many have had their controls credited.
 	told, credited int
 }
 
-// fill makes the runs of all cells. It tells how many batches of all it has begun, and the index of each row, in order,
-// as soon as that is complete.
-func (t *table) fill(ctx context.Context, progress func(begun, all int), complete func(row int) error) error {
+// listener is told how many batches have begun, and of each cell and row, in order, as soon as that is complete. It is
+// told of a cell again if a control of a later column has changed that.
+type listener struct {
+	progress func(begun, all int)
+	cell     func(row, *cell) error
+	row      func(index int) error
+}
+
+// fill makes the runs of all cells.
+func (t *table) fill(ctx context.Context, l listener) error {
 	all, begun := 0, 0
 	for b := range t.batches {
 		b.cell.pending++
 		all++
 	}
-	s := &schedule{table: t, punctual: map[string]*sharedRun{}, complete: complete}
+	s := &schedule{table: t, punctual: map[string]*sharedRun{}, listener: l}
 	nextBatch, stop := iter.Pull(t.batches)
 	defer stop()
 	err := t.runs.Observe(ctx, func() (next trial.Trial, more bool) {
@@ -60,7 +67,7 @@ func (t *table) fill(ctx context.Context, progress func(begun, all int), complet
 				return next, false
 			}
 			begun++
-			progress(begun, all)
+			l.progress(begun, all)
 			s.begin(b)
 			s.settle(b.cell)
 		}
@@ -70,14 +77,25 @@ func (t *table) fill(ctx context.Context, progress func(begun, all int), complet
 	return cmp.Or(err, s.err)
 }
 
-// batches go lock by lock, since the worker of a Go test has one lock at hand at a time.
+// mostSharedSeeds bounds the memory for the controls and surveys of a row.
+const mostSharedSeeds = 1000
+
+// batches go lock by lock, since the worker of a Go test has one lock at hand at a time. They go cell by cell, so that
+// an interrupt finds most of the work done so far in finished cells.
 func (t *table) batches(yield func(batch) bool) {
 	for _, r := range t.rows {
-		for place := range t.seeds.Len() {
-			shared := map[string]*sharedRun{}
-			for _, c := range r.applicable() {
+		sharedBySeed := map[int]map[string]*sharedRun{}
+		for _, c := range r.applicable() {
+			for place := range t.seeds.Len() {
 				if c.search.Search != nil && place >= defaultSeeds { // further seeds are better spent on draws
-					continue
+					break
+				}
+				shared := sharedBySeed[place]
+				if shared == nil {
+					shared = map[string]*sharedRun{}
+				}
+				if place < mostSharedSeeds {
+					sharedBySeed[place] = shared
 				}
 				for i, g := range c.groups {
 					if place%g.SeedsPerRun == 0 && !yield(batch{c, i, t.seeds.At(place), shared}) {
@@ -145,14 +163,31 @@ func (s *schedule) settle(c *cell) {
 }
 
 func (s *schedule) tellCompleteRows() {
-	for rows := s.table.rows; s.err == nil && s.told < len(rows) && rows[s.told].complete(); {
+	for s.err == nil && s.told < len(s.table.rows) {
+		r := s.table.rows[s.told]
+		s.tellCompleteCells(r)
+		if s.err != nil || !r.complete() {
+			return
+		}
 		if s.credited == s.told { // this can give the row further runs
 			s.credited++
-			s.creditControls(rows[s.told])
+			s.creditControls(r)
 			continue
 		}
-		s.err = s.complete(s.told)
+		s.err = s.listener.row(s.told)
 		s.told++
+	}
+}
+
+func (s *schedule) tellCompleteCells(r row) {
+	for _, c := range r.applicable() {
+		if c.pending > 0 || s.err != nil {
+			return
+		}
+		if !c.finished {
+			s.err = s.listener.cell(r, c)
+			c.finished = s.err == nil
+		}
 	}
 }
 
@@ -168,8 +203,9 @@ func (s *schedule) share(b batch, scenario *scenarios.Scenario, then func(*trial
 			then(r)
 			return
 		}
-		whole := cases.Case{Name: b.cell.groups[b.group].Name}
-		b.cell.add(b.cell.record(b.group, whole), whole, b.seed, &trial.Result{Failure: r.Failure})
+		whole := cases.Case{Name: b.cell.groups[b.group].Name, Scenario: scenario}
+		failed := &trial.Result{Failure: r.Failure, FailedAt: r.FailedAt, Events: r.Events, Overslept: r.Overslept}
+		b.cell.add(b.cell.record(b.group, whole), whole, b.seed, failed)
 	})
 	s.once(b.shared, withoutName(scenario), trial.Trial{
 		Setup: s.table.setup(b.cell.lock, scenario, b.seed), Then: unlessFailed,

@@ -11,7 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/reports"
 )
 
-// staging keeps the counterexamples of the rows that are complete in a hidden directory. Those of an earlier table are
+// staging keeps the counterexamples of the finished cells in a hidden directory. Those of an earlier table are
 // replaced only once the new table is.
 type staging struct {
 	folder string // the output directory
@@ -45,21 +45,39 @@ func (s *staging) open() error {
 	return err
 }
 
-// publish moves the counterexamples of a table to their places.
-func (s *staging) publish(t *table) error {
+// publish moves the counterexamples of a table to their places in a directory. Those of further flaws come last, so
+// that they get the numbered names.
+func publish(t *table, folder string) error {
 	taken := map[string]bool{}
 	for _, c := range t.applicable() {
-		for _, r := range anomalyResults {
+		for _, r := range badResults {
 			saved, exists := c.saved[r]
 			if !exists {
 				continue
 			}
-			saved.place = freePlace(s.folder, saved.place, taken)
-			if err := move(saved.staged, filepath.Join(s.folder, saved.place)); err != nil {
-				return fmt.Errorf("cannot write the counterexample %s: %w", saved.place, disk.Plain(err))
+			if err := saved.publish(folder, taken); err != nil {
+				return err
 			}
 			c.saved[r] = saved
 		}
+	}
+	for _, c := range t.applicable() {
+		for i := range c.further {
+			if err := c.further[i].publish(folder, taken); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (c *counterexample) publish(folder string, taken map[string]bool) error {
+	if c.staged == "" {
+		return nil
+	}
+	c.place = freePlace(folder, c.place, taken)
+	if err := move(c.staged, filepath.Join(folder, c.place)); err != nil {
+		return fmt.Errorf("cannot write the counterexample %s: %w", c.place, disk.Plain(err))
 	}
 	return nil
 }

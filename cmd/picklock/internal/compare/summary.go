@@ -14,6 +14,10 @@ func (t *table) summary() []string {
 	if fatal := t.fatalFaults(); len(t.rows) > 1 && fatal != nil {
 		sentences = append(sentences, "No lock here survives "+quantity.Choice(fatal)+".")
 	}
+	if t.preemptingCommand != "" {
+		sentences = append(sentences, fmt.Sprintf("No thread is preempted here, so a race between the threads of your "+
+			"lock can stay hidden; \"%s\" preempts them.", t.preemptingCommand))
+	}
 	return slices.DeleteFunc(sentences, func(sentence string) bool { return sentence == "" })
 }
 
@@ -40,7 +44,8 @@ func (t *table) depthSentence() string {
 // fatalFaults are those that broke every lock to which they apply.
 func (t *table) fatalFaults() (names []string) {
 	for i, c := range t.columns {
-		if !slices.ContainsFunc(t.rows, func(r row) bool { return r.cells[i] != nil && !r.cells[i].broken() }) {
+		applies := slices.ContainsFunc(t.rows, func(r row) bool { return r.cells[i] != nil })
+		if applies && !slices.ContainsFunc(t.rows, func(r row) bool { return r.cells[i] != nil && !r.cells[i].broken() }) {
 			names = append(names, c.name)
 		}
 	}

@@ -16,21 +16,25 @@ type table struct {
 	rows    []row // those of one family stand together
 	seeds   scenarios.Seeds
 	runs    *campaign.Comparison
+	// preemptingCommand tests the user's locks with preemptions. It is "" if the table has none with threads.
+	preemptingCommand string
 }
 
 type column struct {
 	*cases.Column
 
 	name, about string
+	// fitsAServer says that one of the locks has its kind of server.
+	fitsAServer bool
 }
 
 type row struct {
 	lock  lock
-	cells []*cell // nil where the column is for the other kind of server
+	cells []*cell // nil where the column does not apply to the lock
 }
 
 func (r row) applicable() []*cell {
-	return slices.DeleteFunc(slices.Clone(r.cells), func(c *cell) bool { return c == nil })
+	return slices.DeleteFunc(slices.Clone(r.cells), func(c *cell) bool { return c == nil || c.interrupted })
 }
 
 // histories counts those behind the cells. Porcupine has checked each.

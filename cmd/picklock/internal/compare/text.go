@@ -11,7 +11,9 @@ import (
 	"unicode/utf8"
 
 	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
@@ -57,24 +59,30 @@ func (w terminal) writeRow(t *table, i int) {
 	}
 	count := "(" + historyCount(r.applicable()) + ")"
 	w.wrap("", "    ", append(strings.Fields(visible.Line(title)), count))
-	for n, f := range t.flaws(r) {
-		w.writeFlaw(n+1, f)
+	own, ofServer := t.flaws(r)
+	for n, f := range own {
+		w.writeFlaw(fmt.Sprintf("%3d. ", n+1), f)
+	}
+	if ofServer != nil {
+		w.wrap("  ", "     ", strings.Fields(serverLead))
+	}
+	for _, f := range ofServer {
+		w.writeFlaw("   - ", f)
 	}
 	for _, o := range t.otherResults(r) {
 		w.wrap("  ", "     ", slices.Concat(strings.Fields(o.lead+":"), withCommas(o.faults)))
 	}
 }
 
-func (w terminal) writeFlaw(number int, f *flaw) {
-	head := fmt.Sprintf("  %d. ", number)
+func (w terminal) writeFlaw(head string, f *flaw) {
 	indent := strings.Repeat(" ", len(head))
 	w.wrap(head, indent, strings.Fields(visible.Line(f.sentence())))
 	for _, e := range f.effects() {
 		var faults []string
 		for _, s := range e.sightings {
-			faults = append(faults, s.column.phrase())
+			faults = append(faults, s.String())
 		}
-		w.wrap(indent, indent+"  ", slices.Concat(strings.Fields(e.String()+";"), []string{"seen with"}, withCommas(faults)))
+		w.wrap(indent, indent+"  ", slices.Concat(strings.Fields(e.String()+";"), []string{e.lead()}, withCommas(faults)))
 	}
 }
 
@@ -104,6 +112,12 @@ func (w terminal) writeSummary(t *table) {
 	}
 }
 
+// writeCell is the progress of a user's lock, whose row can take minutes.
+func writeCell(out io.Writer, t *table, r row, c *cell) {
+	fault := t.columns[slices.Index(r.cells, c)].phrase()
+	cli.WriteLine(out, "so far: ", fmt.Sprintf("%s with %s: %s", c.lock, fault, quantity.List(namesOf(c.results()))))
+}
+
 // writeEnd says what to look at next. replay gives the command that repeats the run in a directory.
 func (w terminal) writeEnd(t *table, folder string, replay func(dir string) string) {
 	if c, saved := t.featuredCounterexample(); c != nil {
@@ -124,7 +138,7 @@ func (w terminal) writeEnd(t *table, folder string, replay func(dir string) stri
 func (t *table) featuredCounterexample() (featured *cell, saved counterexample) {
 	best := 0
 	for _, c := range t.applicable() {
-		for _, r := range anomalyResults {
+		for _, r := range badResults {
 			rank := 1
 			if c.saved[r].pattern == mechanism.LoserEnters.Ref && r == resultOverlap {
 				rank++

@@ -47,15 +47,13 @@ func (v verdicts) on(overlap anomaly.Anomaly) checker.Result {
 	switch {
 	case !v.Checked:
 		return checker.Unknown
-	case v.Violation == nil || lastGrant(overlap).Index < lastGrant(*v.Violation).Index:
+	case v.Violation == nil || overlap.LastGrant().Index < v.Violation.LastGrant().Index:
 		return checker.Holds
-	case lastGrant(overlap).Index == lastGrant(*v.Violation).Index:
+	case overlap.LastGrant().Index == v.Violation.LastGrant().Index:
 		return checker.Violated
 	}
 	return checker.Unknown
 }
-
-func lastGrant(overlap anomaly.Anomaly) history.Event { return overlap.Events[len(overlap.Events)-1] }
 
 // phrase is the name of one of the run's results, and for an overlap also the second verdict.
 func (v verdicts) phrase(r result) string {
@@ -71,16 +69,12 @@ func (v verdicts) both() []checker.Verdict {
 	if a == nil {
 		return nil
 	}
-	var holders []string
-	for _, grant := range a.Events {
-		holders = append(holders, grant.Node)
-	}
 	exclusion := checker.Verdict{
 		Property: checker.MutualExclusion, Result: checker.Violated,
-		Why: fmt.Sprintf("%s held the lock %s", quantity.List(holders), quantity.Span(a.From, a.To)),
+		Why: fmt.Sprintf("%s held the lock %s", holdersOf(*a), quantity.Span(a.From, a.To)),
 	}
 	second := checker.Verdict{Property: checker.Linearizability, Result: v.on(*a)}
-	switch grant := lastGrant(*a); second.Result {
+	switch grant := a.LastGrant(); second.Result {
 	case checker.Violated:
 		second.Why = fmt.Sprintf("no expiry explains the grant to %s at %s", grant.Node, quantity.Seconds(grant.Time))
 	case checker.Holds:

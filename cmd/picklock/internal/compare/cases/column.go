@@ -26,9 +26,9 @@ const Prefix = "compare/"
 
 // Names are the built-in columns in the order of the table: workloads, clients, network, clocks, servers.
 var Names = []string{
-	"none", "long-work", "timeout", "crash", "pause", "slow-request", "lost-request", "lost-reply", "partition",
-	"client-skew", "server-clock", "expiry-race", "server-outage", "failover", "data-loss", "session-expiry",
-	"isolated-server",
+	"none", "long-work", "timeout", "reentry", "crash", "pause", "slow-request", "lost-request", "lost-reply",
+	"partition", "client-skew", "server-clock", "expiry-race", "server-outage", "failover", "data-loss",
+	"session-expiry", "isolated-server",
 }
 
 // Column is a scenario file. Each lock fills in what that omits, such as the server.

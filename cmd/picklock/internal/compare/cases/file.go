@@ -10,6 +10,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/moment"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/scenarios"
 )
 
 // IsCase reports whether a word is meant as a case of a built-in column, such as pause/after/waiter/acquire-1.
@@ -99,6 +100,12 @@ func (f *form) file(word string, s *situation, m moment.Moment, column []byte) [
 	if f.server != "" {
 		text = fmt.Appendf(text, "server: %s\n", f.server)
 		column = []byte(without(column, "server"))
+	}
+	if f.needs != "" {
+		text = fmt.Appendf(text, "needs: %s\n", f.needs)
+	}
+	if f.needs == sharedHandle {
+		text = fmt.Appendf(text, "threads: %s\n", scenarios.SameHandle)
 	}
 	if f.replicas > 0 {
 		text = fmt.Appendf(text, "replicas: %d\n", f.replicas)

@@ -35,6 +35,7 @@ const mostForms = 100
 type form struct {
 	name   document.Text
 	server string // "" = both kinds
+	needs  use
 	// servers limits it to the locks that have at least so many, and replicas is the least that its cases get.
 	servers, replicas int
 	// syncLimit or syncTimeout replaces the column's setting, unless both are 0.
@@ -55,15 +56,15 @@ type form struct {
 }
 
 type formFile struct {
-	Name, Server, Clients   document.Text
-	Servers, Replicas       document.Text
-	MostServers             document.Text `yaml:"most-servers"`
-	SyncLimit               document.Text `yaml:"sync-limit"`
-	SyncTimeout             document.Text `yaml:"sync-timeout"`
-	Length, Draw, Enumerate document.Text
-	Situations, During      []document.Text
-	Program                 map[string][]document.Text
-	Faults                  document.Lines
+	Name, Server, Clients    document.Text
+	Servers, Replicas, Needs document.Text
+	MostServers              document.Text `yaml:"most-servers"`
+	SyncLimit                document.Text `yaml:"sync-limit"`
+	SyncTimeout              document.Text `yaml:"sync-timeout"`
+	Length, Draw, Enumerate  document.Text
+	Situations, During       []document.Text
+	Program                  map[string][]document.Text
+	Faults                   document.Lines
 }
 
 func readForms(text []byte) (all []form, err error) {
@@ -104,7 +105,7 @@ func (w *formFile) read() (f form, err error) {
 	}
 	err = cmp.Or(readCount("servers", w.Servers, &f.servers), readCount("replicas", w.Replicas, &f.replicas),
 		readCount("most-servers", w.MostServers, &f.mostServers), readCount("sync-limit", w.SyncLimit, &f.syncLimit),
-		w.readSyncTimeout(&f), w.readDraws(&f))
+		w.readSyncTimeout(&f), w.readDraws(&f), w.readNeeds(&f))
 	if err != nil {
 		return f, err
 	}

@@ -132,6 +132,9 @@ func (m *Maker) group(s scenarios.Scenario, f *form, in *situation) (*Group, err
 	if f.syncLimit > 0 || f.syncTimeout > 0 {
 		s.SyncLimit, s.SyncTimeout = f.syncLimit, f.syncTimeout
 	}
+	if f.needs == sharedHandle {
+		s.Threads = scenarios.SameHandle
+	}
 	control, err := withFaults(s, in.faults)
 	if err != nil {
 		return nil, err
