@@ -143,14 +143,15 @@ type Overlap struct {
 	WritePage func(io.Writer) error
 }
 
-// OverlapIn returns nil unless the history is that of a run of the table, and has an overlap.
+// OverlapIn returns nil unless the history is that of a run of the table or of a sweep, and has an overlap.
 func OverlapIn(h *history.History) *Overlap {
-	if checks := h.Header.Checks; checks == nil || !checks.AsDeployed || h.Header.Function() != "" {
+	checks := h.Header.Checks
+	if checks == nil || !checks.AsDeployed && !checks.Unexcused || h.Header.Function() != "" {
 		return nil
 	}
 	v := verdictsOf(new(anomaly.Check(h)))
 	both := v.both()
-	if both == nil {
+	if both == nil || !checks.AsDeployed && !v.Checked {
 		return nil
 	}
 	return &Overlap{Verdicts: both, Results: resultsByProperty(both), WritePage: v.writePage}
