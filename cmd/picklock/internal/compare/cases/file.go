@@ -101,6 +101,9 @@ func (f *form) file(word string, s *situation, m moment.Moment, column []byte) [
 		text = fmt.Appendf(text, "server: %s\n", f.server)
 		column = []byte(without(column, "server"))
 	}
+	if f.fixedResends {
+		text = append(text, "resend-jitter: false\n"...)
+	}
 	if f.needs != "" {
 		text = fmt.Appendf(text, "needs: %s\n", f.needs)
 	}
