@@ -326,6 +326,7 @@ func (r *Replay) Play(t *testing.T, setup runner.Setup) (*Played, error) {
 	if err != nil {
 		return nil, err
 	}
+	outcome = r.asRecordedWithoutReplyTimeout(t, setup, outcome)
 	played := &Played{Outcome: outcome, Same: outcome.Hash == r.Hash}
 	played.Choice, played.Shows = outcome.Find(r.Wanted)
 	if wanted := r.Wanted; !played.Shows && played.Same && !r.Holds && mayBeWithdrawn(r.Mechanism, setup) {
