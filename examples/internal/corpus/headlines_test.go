@@ -23,8 +23,8 @@ var headlineRows = []row{
 	},
 	{
 		design: misleadingLock, bug: "LateStart", defect: "errors/handle/failed-acquire",
-		says:   "No call of this handle has sent a request",
-		missed: "redis-py 8 retries for seconds, and no default seed starts a process in so long an outage",
+		says:  "No call of this handle has sent a request",
+		suite: "late-start",
 		scenario: clients("lock, unlock, wait 500ms, repeat") + "heal: 16s\nuntil: 40s\n" +
 			faults("down redis for 15s at 100ms", "restart c1 at 200ms"),
 	},
