@@ -38,7 +38,7 @@ func (tl *Timeline) judgeRecovery(options Options, f *findings) Verdict {
 		}
 	}
 	for _, log := range tl.locks {
-		tl.judgeErrors(log, f)
+		tl.judgeErrors(log, tl.gaveUpWaiting, f)
 	}
 	switch {
 	case tl.election > 0 && tl.election >= m.length():
@@ -106,7 +106,7 @@ type errorRow struct {
 
 // judgeErrors finds the live clients whose acquires ended in nothing but errors although the faults were over. A
 // refusal is an answer like any other: it begins the row anew.
-func (tl *Timeline) judgeErrors(log *lockLog, f *findings) {
+func (tl *Timeline) judgeErrors(log *lockLog, isRefusal func(*operation) bool, f *findings) {
 	rows := make(map[int]*errorRow)
 	var asking []int // clients in the order of their first calls
 	for _, id := range log.operations {
@@ -125,7 +125,7 @@ func (tl *Timeline) judgeErrors(log *lockLog, f *findings) {
 			continue
 		}
 		r.answered++
-		if o.outcome() != history.Info || tl.timedOut(o) {
+		if o.outcome() != history.Info || r.got || isRefusal(o) {
 			r.row = nil
 			continue
 		}

@@ -187,6 +187,8 @@ func setField(e *history.Event, name, value string) (err error) {
 		e.Assumed = value == "yes"
 	case "aside":
 		e.Aside = value == "yes"
+	case "contended":
+		e.Contended = value == "yes"
 	case "notifies":
 		e.Notifies = value == "yes"
 	case "read":

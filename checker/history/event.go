@@ -107,6 +107,9 @@ type Event struct {
 	Assumed bool `json:"assumed,omitzero"`
 	// Notifies says of a successful acquire that the lock signals the loss of this hold.
 	Notifies bool `json:"notifies,omitzero"`
+	// Contended says of an acquire that ended in an error that it did compete for the lock: the server answered it, or
+	// another thread of its process held the lock or waited for it.
+	Contended bool `json:"contended,omitzero"`
 	// Read says that an acquire or release is that of a reader of a read-write lock.
 	Read bool `json:"read,omitzero"`
 	// Keys lists, with spaces between them, the keys of the lock that a call is for. Empty means all of the lock.
