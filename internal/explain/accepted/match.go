@@ -47,13 +47,15 @@ func mayHaveListed(entry impl.KnownDefect, seed cause.Defect) bool {
 }
 
 // Owner names the entry for which a seed counts. If one release can have printed both the entry with its name and one
-// with an alias, either may be right, and preferFormer decides.
+// with an alias, either may be right, and preferFormer decides. Of several aliases, that with the most seeds is taken.
 func Owner(entries []impl.KnownDefect, seed cause.Defect, preferFormer bool) string {
 	own := slices.IndexFunc(entries, func(k impl.KnownDefect) bool { return Match(k, seed) == Listed })
+	owner := impl.KnownDefect{Name: seed.Name, Seeds: -1}
 	for _, k := range entries {
-		if Match(k, seed) == Renamed && (own < 0 || preferFormer && hadName(seed, k.Name, formOf(entries[own]))) {
-			return k.Name
+		mayOwn := own < 0 || preferFormer && hadName(seed, k.Name, formOf(entries[own]))
+		if mayOwn && Match(k, seed) == Renamed && k.Seeds > owner.Seeds {
+			owner = k
 		}
 	}
-	return seed.Name
+	return owner.Name
 }

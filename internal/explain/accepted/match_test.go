@@ -74,3 +74,11 @@ func TestRenamingsUseKnownNames(t *testing.T) {
 		}
 	}
 }
+
+func TestSeedWithTwoFormerNamesCountsForTheLargerEntry(t *testing.T) {
+	const rare, usual = "stuck/asleep/no-request", "stuck/asleep/no-retry"
+	seed := withAliases(cause.Defect{Name: "stuck/asleep/no-connection"}, []alias{{withNeeds, rare}, {withNeeds, usual}})
+	if got := Owner([]impl.KnownDefect{{Name: rare, Seeds: 1}, {Name: usual, Seeds: 100}}, seed, false); got != usual {
+		t.Errorf("it counts for %s", got)
+	}
+}
