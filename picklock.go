@@ -283,7 +283,10 @@ func (l Lock) entry(name string) *impl.Entry {
 			if err := l.checkMutex(mutex); err != nil {
 				return nil, err
 			}
-			return &handle{Mutex: mutex, with: with, machine: m, clock: env.Clock, pause: pause, never: make(chan struct{})}, nil
+			return &handle{
+				Mutex: mutex, with: with, machine: m, clock: env.Clock, never: make(chan struct{}),
+				pause: pause, pacer: declared.PacerOf(env.Context),
+			}, nil
 		},
 	}
 	if l.KeyPerCall {
@@ -301,6 +304,7 @@ type handle struct {
 	with  func(Request) Mutex
 	clock clockwork.Clock
 	pause time.Duration // until a lock that has refused is asked again
+	pacer declared.Pacer
 
 	machine *Machine
 	never   chan struct{} // is not closed
@@ -317,12 +321,13 @@ func (h *handle) Traits() declared.Traits {
 func (h *handle) IsRefusal(err error) bool { return err != nil && h.Taken != nil && h.Taken(err) }
 
 func (h *handle) Lock(ctx context.Context) error {
-	for {
+	for pause := h.pause; ; {
+		began := h.pacer.Elapsed()
 		err := h.Mutex.Lock(ctx)
 		if ctx.Err() != nil || !h.IsRefusal(err) {
 			return err
 		}
-		h.clock.Sleep(h.pause) // a lock that refuses at once would be asked for ever within one instant
+		pause = h.pauseAfterRefusal(ctx, pause, h.pacer.Elapsed()-began)
 	}
 }
 

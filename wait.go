@@ -40,3 +40,21 @@ func (c *waitContext) Deadline() (time.Time, bool) {
 
 // AfterFunc spares each derived context a goroutine.
 func (c *waitContext) AfterFunc(f func()) (stop func() bool) { return context.AfterFunc(c.Context, f) }
+
+// pauseAfterRefusal keeps a lock that refuses at once from being asked for ever within one instant. It returns the
+// length of the pause.
+func (h *handle) pauseAfterRefusal(ctx context.Context, previous, took time.Duration) time.Duration {
+	pause, longer := h.pacer.PauseAfterRefusal(previous, took)
+	if !longer {
+		h.clock.Sleep(h.pause)
+		return h.pause
+	}
+	timer := h.clock.NewTimer(pause)
+	defer timer.Stop()
+	// ranked: both lead to the next attempt
+	select {
+	case <-timer.Chan():
+	case <-ctx.Done():
+	}
+	return pause
+}

@@ -39,7 +39,7 @@ type wording struct {
 
 func (w wording) text() string {
 	for _, sentence := range []func() string{
-		w.ofSubject, w.ofData, w.ofLeftovers, w.ofCalls, w.ofRequests, w.ofRenewals, w.ofOthers,
+		w.ofSubject, w.ofData, w.ofLeftovers, w.ofCalls, w.ofRequests, w.ofRenewals, w.ofActivity, w.ofOthers,
 	} {
 		if text := sentence(); text != "" {
 			return text

@@ -65,7 +65,7 @@ func (c *testCase) warn(rec *recording) {
 	if checker.Overall(rec.outcome.Verdicts) == checker.Violated {
 		return // an incident would mostly report the same bug again
 	}
-	rec.reportLockErrors()
+	rec.reportLockErrors(c.entry.Guest)
 	for name, incident := range warning.Incidents(seen) {
 		rec.raise(name, incident, incident.Text)
 	}

@@ -51,6 +51,7 @@ type client struct {
 	owed        []belief      // inner releases that failed, and were not tried again with success
 	quietHolds  int           // see noteAcquired
 	gaveUp      bool          // its latest acquire has failed, and was no re-entry
+	failures    failures
 	turns       turns
 	started     []StepStart
 
@@ -173,7 +174,7 @@ func (c *client) construct() {
 			return
 		}
 		c.do(func() { c.run.noteError(tally.InConstructor, err, false) })
-		c.process.Clock().Sleep(firstPause)
+		c.process.Clock().Sleep(c.pauseAfterConstructor())
 	}
 }
 
@@ -190,6 +191,7 @@ func (c *client) main() {
 		if c.run.world.Now() == began {
 			c.process.Clock().Sleep(time.Millisecond) // a round that takes no time would go on for ever within one instant
 		}
+		c.pauseAfterFailures()
 	}
 	c.do(func() { c.run.finished(c) })
 }
@@ -305,6 +307,7 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 	}
 	held = held && err == nil // a caller looks at the error first
 	c.gaveUp = !held && c.depth == 0
+	c.failures.note(err)
 	end(held)
 	if c.stopped() {
 		return false, errStop
@@ -320,6 +323,9 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 	}
 	now, outermost := c.belief, c.depth == 1 && len(c.entries) == 0
 	c.record(e, func() {
+		if err != nil {
+			c.noteContention()
+		}
 		c.run.recorder.waits(c, false)
 		if held && outermost {
 			c.run.countTurn(c)

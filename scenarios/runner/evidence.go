@@ -2,6 +2,8 @@ package runner
 
 import (
 	"reflect"
+	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -53,7 +55,7 @@ func (r *run) finishEvidence() {
 		log.GrantedTimeout = granted
 	}
 	log.LockKeys = r.observer.KeyNames(r.recorder.history.Header.LockKeys)
-	log.Stalls = r.stalls.all()
+	log.Stalls, log.BlockedLoops = r.stalls.all(), slices.Clone(r.blockedLoops)
 	decodeRecords(log)
 	r.locateMethods(log)
 	r.recording.outcome.Evidence = log
@@ -68,6 +70,17 @@ func (r *run) noteBackground(next *client) {
 		}
 	}
 }
+
+// LoopBlocked implements declared.LoopSink.
+func (s standIn) LoopBlocked(at runtime.Frame) {
+	if r := s.run; r.setup.Trace == sim.Full {
+		source := evidence.Frame{File: at.File, Line: at.Line, Function: at.Function}
+		r.blockedLoops.Begin(evidence.Period{Machine: s.node.Name(), From: r.world.Now(), Source: source})
+	}
+}
+
+// LoopResumed implements declared.LoopSink.
+func (s standIn) LoopResumed() { s.run.blockedLoops.End(s.node.Name(), s.run.world.Now()) }
 
 func (r *run) locateMethods(log *evidence.Log) {
 	log.Methods, log.Absent = map[string]evidence.Frame{}, map[string]bool{}

@@ -14,6 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/chance"
 	"github.com/picklock-dev/picklock/internal/base/effort"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/observer"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
@@ -48,10 +49,14 @@ type run struct {
 	stalls     stallLog           // empty without one
 	window     window
 	settling   settling
-	progress   progress
-	exposed    exposure
-	runaway    runaway
-	spun       bool // a client has been slowed down outside of a wait
+	pacing     pacing
+
+	blockedLoops evidence.Periods // written by one step of a guest at a time
+
+	progress progress
+	exposed  exposure
+	runaway  runaway
+	spun     bool // a client has been slowed down outside of a wait
 	// dials counts those of each machine since a server last replied to it.
 	dials map[*sim.Node]int
 	// idleRequests are the latest that were sent outside of calls and holds.

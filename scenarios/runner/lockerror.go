@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"slices"
@@ -16,6 +17,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/tolerance"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/warning"
+	"github.com/picklock-dev/picklock/sim"
 )
 
 // lockError is an error in which a call of a user-supplied lock ended, other than a declared refusal.
@@ -45,6 +47,29 @@ func (c *client) noteLockError(stage tally.Stage, err error) {
 	})
 }
 
+// noteReply tells a call whether the server's latest reply to it is an answer, and not an error of Redis.
+func (r *run) noteReply(m *sim.Message) {
+	if !r.entry.Library || isHousekeeping(m) {
+		return
+	}
+	if request := r.recorder.log.Arrived(m.Conn()); request.Place > 0 {
+		request.Call.Answered = !bytes.HasPrefix(m.Payload(), []byte("-"))
+	}
+}
+
+// noteContention follows the record of an acquire's error, and sets its history.Event.Contended.
+func (c *client) noteContention() {
+	r := c.run
+	if !r.entry.Library || r.recorder.closed {
+		return
+	}
+	behindThread := slices.ContainsFunc(r.clients, func(other *client) bool {
+		return other != c && other.process == c.process && (other.calls.Holds || slices.Contains(r.recorder.waiting, other))
+	})
+	events := r.recorder.history.Events
+	events[len(events)-1].Contended = c.calls.Latest().Answered || behindThread
+}
+
 // mayBeRefusal asks a lock about an error of its TryLock. A run that numbers the lock's lines does not ask, since the
 // lines of Taken would change its stalls.
 func (c *client) mayBeRefusal(lock impl.Lock, err error) bool {
@@ -52,7 +77,7 @@ func (c *client) mayBeRefusal(lock impl.Lock, err error) bool {
 }
 
 // reportLockErrors lists the errors that neither a fault, a cancellation nor the caller's timeout explains.
-func (rec *recording) reportLockErrors() {
+func (rec *recording) reportLockErrors(isGuest bool) {
 	events, firstFault := rec.history.Events, int64(impact.First(rec.history))
 	warned := slices.ContainsFunc(rec.warnings, func(w warning.Finding) bool { return w.Name == scenarios.ContendedError })
 	for _, e := range rec.lockErrors {
@@ -64,9 +89,23 @@ func (rec *recording) reportLockErrors() {
 		if e.undeclared && !warned {
 			warned = true
 			incident := undeclaredError(invoke, result)
+			incident.Text += "; if it means that the lock is taken, " + howToRefuse(isGuest)
 			rec.raise(scenarios.UndeclaredError, incident, incident.Text)
 		}
 	}
+	if refusals := rec.outcome.Timeline.UndeclaredRefusals(); len(refusals) > 0 && !warned {
+		incident := refusals[0]
+		incident.Text += fmt.Sprintf("; if %.200q means that the lock is taken, %s",
+			events[slices.Max(incident.Events)-1].Error, howToRefuse(isGuest))
+		rec.raise(scenarios.UndeclaredError, incident, incident.Text)
+	}
+}
+
+func howToRefuse(isGuest bool) string {
+	if isGuest {
+		return "return false instead"
+	}
+	return "have Mutex.Taken accept it"
 }
 
 func undeclaredError(invoke, result *history.Event) checker.Violation {

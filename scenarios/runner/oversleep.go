@@ -29,6 +29,9 @@ type Oversleep struct {
 	// Anywhere extends it to ZooKeeper, and to a client that spins outside of an acquire. Replay files of earlier
 	// releases lack it.
 	Anywhere bool `json:",omitempty"`
+	// Paced lets the pauses grow after which picklock repeats an acquire that returns at once. Replay files of earlier
+	// releases lack it.
+	Paced bool `json:",omitempty"`
 }
 
 const (
@@ -40,11 +43,13 @@ const (
 	spinningAttempts, sparingSteps = 2048, 32
 
 	afterPrefix, anywhereSuffix, briefSuffix, untilHealSuffix = "after-", "-anywhere", "-brief", "-until-heal"
+
+	pacedSuffix = "-paced"
 )
 
 // OversleepOf is how a seed of a search oversleeps.
 func OversleepOf(s *scenarios.Scenario, seed uint64) Oversleep {
-	o := Oversleep{After: fewAttempts, Anywhere: true}
+	o := Oversleep{After: fewAttempts, Anywhere: true, Paced: true}
 	// An enumerated case follows its base run. The name shifts the choice, since most scenarios have only a few seeds.
 	if s.Cases != scenarios.Enumerated && (seed+uint64(crc32.ChecksumIEEE([]byte(s.Name))))%countingSeeds == 0 {
 		o.After = countedAttempts
@@ -61,6 +66,9 @@ func (o Oversleep) String() string {
 	if o.Anywhere {
 		text += anywhereSuffix
 	}
+	if o.Paced {
+		text += pacedSuffix
+	}
 	if o.Brief {
 		text += briefSuffix
 	}
@@ -74,6 +82,7 @@ func (o Oversleep) String() string {
 func ParseOversleep(text string) (o Oversleep, err error) {
 	number, untilHeal := strings.CutSuffix(strings.TrimPrefix(text, afterPrefix), untilHealSuffix)
 	number, o.Brief = strings.CutSuffix(number, briefSuffix)
+	number, o.Paced = strings.CutSuffix(number, pacedSuffix)
 	number, o.Anywhere = strings.CutSuffix(number, anywhereSuffix)
 	o.After, err = strconv.Atoi(number)
 	if o.UntilHeal = untilHeal; err != nil || o.After < 1 || o.String() != text {
@@ -88,7 +97,7 @@ func (o Oversleep) Sparing() Oversleep {
 	if o.After == 0 {
 		return o
 	}
-	return Oversleep{After: max(o.After, spinningAttempts), Anywhere: o.Anywhere}
+	return Oversleep{After: max(o.After, spinningAttempts), Anywhere: o.Anywhere, Paced: o.Paced}
 }
 
 // beginOversleep lets the waiters oversleep as the setup says.
@@ -114,6 +123,7 @@ func (r *run) oversleep(o Oversleep, oneWaiter bool) {
 	if !r.mayOversleep() {
 		return
 	}
+	r.pacing.eager.Store(o != o.Sparing())
 	s, longestStep := r.scenario, time.Duration(0)
 	step := min(s.Lease, cmp.Or(r.footprint.TTL, s.Lease)) / stepsPerLease
 	if o == o.Sparing() {
@@ -137,11 +147,14 @@ func (r *run) oversleep(o Oversleep, oneWaiter bool) {
 // noteOversleep records that a waiter has overslept so far, and when.
 func (r *run) noteOversleep() (at time.Duration) {
 	at, overslept := r.world.Overslept()
-	if overslept || r.settling.cutShort {
-		r.recording.outcome.Oversleep = r.setup.Oversleep
-		r.recording.outcome.Oversleep.Anywhere = overslept && (r.spun || r.scenario.Server == scenarios.ZooKeeperMachine)
+	pacedAt := time.Duration(r.pacing.latest.Load() - 1)
+	if paced := pacedAt >= 0; overslept || paced || r.settling.cutShort {
+		used := r.setup.Oversleep
+		used.Paced = paced
+		used.Anywhere = overslept && r.spun || (overslept || paced) && r.scenario.Server == scenarios.ZooKeeperMachine
+		r.recording.outcome.Oversleep = used
 	}
-	return at
+	return max(at, pacedAt)
 }
 
 // mayBeLate reports whether a timer cannot be the one by which a holder renews, or signals a loss.

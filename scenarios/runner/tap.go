@@ -40,6 +40,7 @@ func (r *run) tap(point sim.Point, m *sim.Message) {
 	}
 	if point == sim.PointReply {
 		r.endRedials(m)
+		r.noteReply(m)
 	}
 	if r.injector != nil {
 		r.injector.Tap(point, m)

@@ -1,6 +1,9 @@
 package corpus
 
-import "github.com/picklock-dev/picklock/checker"
+import (
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/scenarios"
+)
 
 // formsRows are the mutants of forms.Forms. A row's bug is the safeguard that its lock lacks.
 var formsRows = []row{
@@ -39,7 +42,7 @@ var formsRows = []row{
 	},
 	{
 		design: form("wrapped"), bug: "a waiter waits for its whole timeout",
-		defect: "errors/needless/acquire", blames: "client.setString", violates: checker.Liveness,
+		warning: scenarios.UndeclaredError,
 	},
 	{
 		design: form("wrapped"), bug: "a try that does not wait for the lock still waits for the server",

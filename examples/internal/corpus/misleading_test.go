@@ -160,7 +160,7 @@ var misleading = []row{
 	},
 	// c1 has lost a hold, but its later acquires fail only because c2 has the lock.
 	{
-		design: countingHandle, bug: "one-attempt", defect: "errors/needless/acquire", blames: "stringLock.write",
+		design: countingHandle, bug: "one-attempt", warning: scenarios.UndeclaredError,
 		scenario: clients("lock, wait 1500ms, unlock, wait 700ms"+strings.Repeat(", lock, unlock", 3),
 			holds("2100ms", "800ms")),
 	},

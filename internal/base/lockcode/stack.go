@@ -92,6 +92,14 @@ func Site(f runtime.Frame) string { return FileName(f.File) + ":" + strconv.Itoa
 // installed matches up to a package. The Python shim marks any other directory of installed packages with "/./".
 var installed = regexp.MustCompile(`.*/(?:node_modules|site-packages|dist-packages|\.)/((?:@[^/]+/)?[^/]+/)`)
 
+// moduleVersion matches the directory of a module in Go's cache.
+var moduleVersion = regexp.MustCompile(`@v\d+\.\d+\.\d+[^/]*/`)
+
+// IsInstalled reports whether a file is that of a dependency, which its user does not edit.
+func IsInstalled(file string) bool {
+	return installed.MatchString(file) || moduleVersion.MatchString(file)
+}
+
 // FileName is a file's name, after its package if Python or Node has it installed: many have an index.js.
 func FileName(file string) string {
 	if match := installed.FindStringSubmatch(file); match != nil && path.Ext(file) != ".go" {

@@ -142,7 +142,7 @@ var checks = map[cause.Fact]func(claim) bool{
 			return c.sentBy(e) && change(e, c.key).After != nil
 		})
 	},
-	cause.WroteNothing: func(c claim) bool { return won(c.Event) && len(c.serversWritten()) == 0 },
+	cause.WroteNothing: func(c claim) bool { return won(c.Event) && (len(c.serversWritten()) == 0 || c.undidItsWrites()) },
 	cause.WroteToFew: func(c claim) bool {
 		return won(c.Event) && len(c.serversWritten()) == c.Count && 2*c.Count <= c.log.Servers
 	},
@@ -228,6 +228,11 @@ var checks = map[cause.Fact]func(claim) bool{
 		return c.Value.Writer.Call == c.request.Call && slices.Contains(words(c.request), c.Member) &&
 			c.valueAt(c.store, c.key, c.request.Time) != nil && c.valueAt(c.store, c.Member, c.request.Time) != nil
 	},
+
+	cause.Hung:         claim.hung,
+	cause.Disconnected: claim.disconnected,
+	cause.WroteInVain:  claim.wroteInVain,
+	cause.Starved:      claim.starved,
 
 	cause.NeverRenewed: func(c claim) bool { return c.Header.Renews && !c.any(c.renews) },
 	cause.NoRenewal:    func(c claim) bool { return !c.renewedBefore(c.To) && c.hold().End == c.To },

@@ -96,7 +96,10 @@ var contradictions = []contradiction{
 	never(`Release after the work|Release in a|meant to stay`, claim.triedToRelease, cause.Stayed),
 	never(`The release is sent`, func(c claim) bool { return !c.triedToRelease() }, cause.Stayed),
 	never(`Check the result of (the|each) acquire`, claim.granted, cause.Replied),
-	never(`await it`, func(claim) bool { return true }, cause.Unsuccessful),
+	never(`Keep trying in a loop|look for its error`, func(claim) bool { return true }, cause.Hung, cause.Disconnected,
+		cause.WroteInVain, cause.Starved),
+	never(`the test in the script`, claim.hasNoScript, cause.Acquired),
+	never(`await it\b`, func(claim) bool { return true }, cause.Unsuccessful),
 	never(`Confirm the write with WAIT`, claim.waitsForReplicas, cause.Wrote),
 	never(`Send the declared lease`, claim.hasDeclaredTTL, cause.TTLSet, cause.Renewed),
 }
@@ -112,12 +115,23 @@ func (c claim) readReplacedValue() bool {
 		})
 }
 
+func (c claim) hasNoScript() bool {
+	return !slices.ContainsFunc(c.requests(c.Event), func(e *evidence.Entry) bool {
+		return len(e.Nested) > 0 && !strings.EqualFold(e.Args[0], "EXEC")
+	})
+}
+
 func (c claim) nobodyListens() bool {
 	return !c.any(func(e *evidence.Entry) bool { return isRequest(e) && len(e.Topics) > 0 })
 }
 
+// lostConnection reports whether a thread's request was reset, and its machine has had no reply since.
 func (c claim) lostConnection() bool {
-	return c.any(func(e *evidence.Entry) bool { return c.Event != nil && c.sentBy(e) && e.Reset != 0 && e.Reset <= c.To })
+	return c.any(func(e *evidence.Entry) bool {
+		reconnected := func(p evidence.Period) bool { return p.Machine == e.Client && e.Reset <= p.To && p.To <= c.To }
+		return c.Event != nil && c.sentBy(e) && e.Reset != 0 && e.Reset <= c.To && c.log.Servers <= 1 &&
+			!slices.ContainsFunc(c.log.Outages, reconnected)
+	})
 }
 
 func (c claim) faultBy(at time.Duration) bool {

@@ -26,7 +26,7 @@ var additions = [][]string{
 	{},                                   // 0f9f2e40
 	{"extremes"},                         // 136acdfb
 	{"steps", "job-steps", "loop-steps"}, // 4511a4a1 and 2dcf3828
-	{ // 09924f68, 821d2c2b, ca5355ba, 51a622b8 and 7f16eeb2
+	{ // 09924f68, 821d2c2b, ca5355ba, 51a622b8, 7f16eeb2 and 3066aaff
 		"cluster-down", "empty-directory", "missed-timeout", "refused-writes", "removed-node", "replica-partition",
 		"sequence-overflow", "job-replica-partition", "job-sequence-overflow", "loop-replica-partition",
 		"loop-sequence-overflow",
@@ -91,9 +91,12 @@ func PredateOversleep(entries []impl.KnownDefect) bool {
 	})
 }
 
-// WasOverreported reports whether releases up to 09924f68 reported a defect for code that does not have it. Its entry
-// must not fail for being stale, since the user has fixed nothing.
-func WasOverreported(name string) bool { return name == cause.OfCrash(cause.Leak).Name }
+// WasOverreported reports whether an earlier release reported a defect for code that does not have it. Its entry must
+// not fail for being stale, since the user has fixed nothing. Up to 09924f68 that were leaks, and up to 3066aaff the
+// errors of a lock that now gets the warning undeclared-error.
+func WasOverreported(name string, hasUndeclaredError bool) bool {
+	return name == cause.OfCrash(cause.Leak).Name || hasUndeclaredError && name == "errors/needless/acquire"
+}
 
 // SignatureFor is the signature of a seed in the form in which an entry lists it.
 func SignatureFor(entry impl.KnownDefect, seed cause.Defect) string {

@@ -18,6 +18,20 @@ const sameName = "="
 // leaves no trace in the rules. The rows of a release also apply to the names that later ones have given.
 var renamings = [...][]renaming{
 	withNeeds: {
+		// These lasted until 3066aaff, which guessed what a client was doing.
+		{formerWaitNames, "stuck/asleep/no-reply", not(droppedOneMessage)},
+		{formerWaitNames, "stuck/asleep/no-connection", always},
+		{"stuck/asleep/no-reply", "stuck/asleep/* stuck/unknown/*", silentAfterLostReply},
+		{"unknown stuck/leaked/*", "stuck/leaked/refreshed", not(ofApplication)},
+		{"stuck/leaked/foreign stuck/leaked/no-ttl", "errors/*/* stuck/*/*", hasEmptyDirectory},
+		{"errors/handle/failed-acquire", "errors/needless/acquire", cites(cause.Silent).and(afterFault)},
+		{"*/unrenewed/never-started */unrenewed/stopped */unrenewed/gave-up", "*/unrenewed/*", cites(cause.Starved)},
+		{"unknown", "overlap/unchecked/no-write overlap/unchecked/minority", not(exclusive)},
+		{"overlap/unchecked/limit", "overlap/unchecked/no-write", not(exclusive).and(where(cause.WroteNothing, callWrote))},
+		{"unknown overlap/unchecked/limit", "overlap/lost/failover overlap/expired/* overlap/unrenewed/*", sharedFailedOver},
+		{"unknown", "overlap/expired/*", not(exclusive).and(cites(cause.ExpiredAtOnce))},
+
+		// These lasted until 2dcf3828.
 		{"unknown " + sameName, "*/*/*", hadNoCalls},
 		{"stuck/asleep/no-request", "stuck/*/*", hadNoCalls},
 		{"overlap/deleted/background", "overlap/deleted/*", hadNoCalls},

@@ -46,6 +46,15 @@ func (d *Data) onlyPreparedDirectory(op int) bool {
 	return d.Log.ZooKeeper && !slices.ContainsFunc(d.Requests(op), canWin) && !slices.ContainsFunc(d.Entries, showsHold)
 }
 
+// blockingLine is the code that kept a client from running, which is to blame for all that it then did not send. It
+// is zero if there was none.
+func blockingLine(clauses []Clause) evidence.Frame {
+	if c := has(Starved).find(nil, clauses); c != nil {
+		return c.Source
+	}
+	return evidence.Frame{}
+}
+
 // firstWrite is the first creation of a lock key by an acquire, or its first deletion by a release, among the calls of
 // the same kind as a clause's. It is nil if the run has none.
 func (d *Data) firstWrite(c *Clause) *ledger.Version {

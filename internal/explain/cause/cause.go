@@ -7,6 +7,7 @@
 package cause
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -114,6 +115,7 @@ func (d *Data) Explain(v checker.Violation) Cause {
 			c.Signature = d.signature(blamed)
 		}
 	}
+	c.Source = cmp.Or(blockingLine(c.Clauses), c.Source)
 	c.Kind, c.Exact = d.subject.worded(c.Kind), a.exactSignature(c, blamed)
 	if c.Kind != nil && c.Kind.Name == "overlap/unlocked/refused" && blamed.Request.OnlyReads() {
 		c.Kind.About = "the work runs without the lock, after a read that found another's" // a read is never refused

@@ -5,6 +5,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/impact"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
@@ -20,7 +21,7 @@ func (a *analysis) errors() []Clause {
 	r := a.objected()
 	leftover := func() []Clause {
 		if clauses := a.first(a.leaked, a.leftInQueue); clauses != nil && !a.heldAtCall(r, clauses[0].Value) {
-			return clauses
+			return a.withRefusals(clauses)
 		}
 		return nil
 	}
@@ -34,7 +35,7 @@ func (a *analysis) errors() []Clause {
 func (a *analysis) faulted(r *history.Event) []Clause {
 	op := a.Op(r)
 	if r.Type != history.OK {
-		return a.outcome(Faulted, op)
+		return append([]Clause{a.about(Faulted, op)}, a.failure(op)...)
 	}
 	if lost := a.LastEvent(r.Time, func(e *history.Event) bool {
 		return e.Index > r.Index && e.Process == r.Process && e.F == history.Lost
@@ -77,12 +78,30 @@ func (a *analysis) brokenHandle(latest int) (clauses []Clause) {
 		return nil // any handle would have failed
 	case a.lossBefore(op, won) != nil:
 		clauses = a.lossBefore(op, won)
-	case a.Invocation(op).F != history.Release && !a.FaultBy(a.Result(op).Time):
+	case a.Invocation(op).F != history.Release && !a.metFault(op):
 		return nil // it may never have worked
 	}
 	again := a.about(FailedAgain, latest)
 	again.Count = len(failed) - 1
-	return slices.Concat(clauses, []Clause{a.about(Returned, op), again}, a.lastHeard(latest))
+	return slices.Concat(clauses, []Clause{a.about(Returned, op), again}, a.failure(latest))
+}
+
+// failure says what a failed call had last heard. If it sent nothing, it adds what its client was doing.
+func (a *analysis) failure(op int) []Clause {
+	clauses, call := a.lastHeard(op), a.Invocation(op)
+	if !a.has(clauses, Silent) {
+		return clauses
+	}
+	return append(clauses, a.activity(call.Node, nil, call.Time, a.Result(op).Time)...)
+}
+
+// metFault reports whether a fault can have made a call fail. One that sends nothing cannot notice the faults of other
+// clients.
+func (a *analysis) metFault(op int) bool {
+	end := a.Result(op)
+	return a.LastFault(end.Time, func(i impact.Impact) bool {
+		return len(a.Requests(op)) > 0 || len(impact.List{i}.Reaching(end.Node)) > 0
+	}) != nil
 }
 
 // keptOut reports whether the server answered all requests of an acquire, and another thread held the lock meanwhile.

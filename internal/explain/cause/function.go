@@ -336,6 +336,7 @@ func (a *analysis) idleMachines() (clauses []Clause) {
 		if clauses = append(clauses, c); sent != nil && !sent.Answered(a.v.To) {
 			clauses = append(clauses, a.replied(sent, a.v.To))
 		}
+		clauses = append(clauses, a.activity(last.Node, sent, c.From, max(c.From, a.at))...)
 		if ended := a.latest(process, last.Index, endsWork); ended != nil && ended.Command != "" {
 			clauses = append(clauses, Clause{Fact: WorkEnded, Event: ended})
 		}

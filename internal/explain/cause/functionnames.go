@@ -78,7 +78,7 @@ var jobRows = []*Kind{
 	row("period/skipped/refused", "each call of a new period returns without doing the work", has(SkippedDue)),
 
 	row("stuck/leaked/refreshed", "a call that is refused renews the key of another, which then does not expire",
-		has(Refreshed), has(Stayed)),
+		has(Refreshed), has(Stayed)).or(has(Refreshed), has(Unbalanced)),
 	row("stuck/idle/marker", "a key that the job writes after its work keeps later calls from working; see Every",
 		has(Marked), has(Stayed)),
 	row("stuck/left/failed-work", "the job keeps the lock when its work fails",

@@ -304,6 +304,9 @@ func (a *analysis) outlived(holder *ledger.Grant, end *ledger.Version) []Clause 
 	} else if tried != nil && tried.Answered(work.Time) && tried.Error == "" { // it was part of the acquire
 		between = []Clause{alone}
 	}
+	if a.has(between, LeftAlone) {
+		between = append(between, a.activity(work.Node, tried, alone.From, alone.To)...)
+	}
 	return slices.Concat(clauses[:1], between, clauses[1:], []Clause{a.working(work)})
 }
 

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
@@ -133,14 +132,10 @@ func answered(_ *history.Header, c *Clause) bool {
 	return c.Request.Answered(c.To) && c.Request.Error == ""
 }
 
-// lost is false of a request that the server still blocks.
-func lost(_ *history.Header, c *Clause) bool {
-	e := c.Request
-	return e.Arrived == 0 && !e.Failed(c.To) && (e.Blocked == 0 || e.Kind == evidence.Executed)
+// givenUp is true of a request whose client closed the connection without the reply.
+func givenUp(_ *history.Header, c *Clause) bool {
+	return c.Request.Lost(c.To) && c.Request.Closed != 0 && c.Request.Closed <= c.To
 }
-
-// losing is true of a fault that drops one message. After a partition or an outage the client may well have timed out.
-var losing = ofKind(history.FaultLoseRequest, history.FaultLoseReply)
 
 // ofMutex tells the node of a mutex's holder, which has no Count, from the data of one of several holders.
 func ofMutex(_ *history.Header, c *Clause) bool { return c.Count == 0 }

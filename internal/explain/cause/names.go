@@ -131,7 +131,10 @@ var overlapRows = []*Kind{
 // waitRows: the lock is free, and no waiter takes it.
 var waitRows = []*Kind{
 	row("stuck/asleep/no-reply", "a call keeps waiting for a reply that was lost",
-		has(Silent), has(Replied, lost), has(Fault, losing)),
+		has(Silent), has(Hung), has(Replied)).
+		or(has(Silent), has(Replied, givenUp), lacks(Disconnected), lacks(Gone), lacks(Returned), lacks(Faulted)),
+	row("stuck/asleep/no-connection", "a call loses its connection, and sends no request over a new one",
+		has(Silent), has(Disconnected), has(Replied), lacks(Returned), lacks(Faulted)),
 	row("stuck/asleep/session", "a waiter goes on waiting after its session has expired",
 		has(Silent, afterRequest), has(SessionExpired)),
 	row("stuck/lost/server", "the server loses the node that a waiter watches, and the waiter goes on waiting",

@@ -276,6 +276,9 @@ func (a *analysis) admitted(b ledger.Breach) []Clause {
 	if last := a.lastLook(b.Rival.Op); own.IsNode() && a.has(last, Watched) {
 		return append(clauses, last...)
 	}
+	if a.EndedInFailure(b.Rival) {
+		return append(clauses, a.lastHeard(b.Rival.Op)...)
+	}
 	return clauses
 }
 

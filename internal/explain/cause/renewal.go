@@ -129,7 +129,7 @@ func (a *analysis) unrenewed(holder *ledger.Grant, set *ledger.Version) (clauses
 		source = cmp.Or(source, waits[0].Source)
 	}
 	source = cmp.Or(source, a.Source(next), a.Source(example), a.Source(set.By))
-	since := set.By
+	since, activity := set.By, a.activity(a.Machine(holder.Process), tried, set.By.Sent, due)
 	switch {
 	case tried != nil && tried.Answered(due) && tried.Error == "":
 		c := a.of(Ineffective, tried)
@@ -139,19 +139,22 @@ func (a *analysis) unrenewed(holder *ledger.Grant, set *ledger.Version) (clauses
 		c := a.replied(tried, a.at)
 		c.Role, c.Source, since = ledger.Renewal, source, tried
 		clauses = append([]Clause{c}, a.faultsOf(tried, a.at)...)
-	case example == nil && next == nil && !a.has(waits, WaitsAt) && (paused == nil || !a.Log.Spawned):
+	case example == nil && next == nil && !a.has(waits, WaitsAt) && !a.has(activity, Starved) &&
+		(paused == nil || !a.Log.Spawned):
 		c := a.about(NeverRenewed, holder.Op)
 		c.Value = set
 		return []Clause{c}
 	case paused != nil:
 		clauses = []Clause{{Fact: Fault, Event: paused}}
 	}
+	clauses = append(clauses, activity...)
 	c := Clause{Fact: NoRenewal, Event: a.Result(holder.Op), Value: set, From: since.Sent, To: holder.End, Source: source}
 	if next != nil {
 		c.Fact, c.Request, c.To = NextRenewal, next, 0
 		return slices.Concat(clauses, []Clause{c}, ledger.Filter(waits, func(c Clause) bool { return c.Fact == WaitsAt }))
 	}
-	if clauses = append(append(clauses, c), waits...); waits == nil && (tried == nil || tried.Failed(a.at)) {
+	clauses = append(append(clauses, c), waits...)
+	if waits == nil && !a.has(activity, Starved) && (tried == nil || tried.Failed(a.at)) {
 		clauses = append(clauses, a.period(holder, set, tried)...)
 	}
 	return clauses

@@ -28,7 +28,11 @@ func (a *analysis) lastReplies() (clauses []Clause) {
 	}
 	const most = 2
 	ops = slices.Compact(ops)
-	for _, op := range slices.Sorted(slices.Values(ops[:min(len(ops), most)])) {
+	cited := slices.Sorted(slices.Values(ops[:min(len(ops), most)]))
+	if len(a.grants) > most { // any holder of a semaphore can be the one too many
+		cited = append(cited, ops[len(cited):]...)
+	}
+	for _, op := range cited {
 		if r := a.Result(op); r != nil && r.Time <= a.v.To {
 			clauses = append(clauses, a.outcome(Returned, op)...)
 		} else {

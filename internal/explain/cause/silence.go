@@ -31,10 +31,12 @@ func (a *analysis) asleep() []Clause {
 				}
 			}
 		}
-		if last == nil || !a.waits(last) || !a.lasts(last.Sent, woke) || !a.open(last.Op) {
+		if last == nil || !a.waits(last) || !a.open(last.Op) {
 			continue
 		}
-		if clauses := a.beforeSilence(a.lastForLock(last), freed, woke); clauses != nil {
+		w := a.waiterAfter(last, woke)
+		w.freed = freed
+		if clauses := a.beforeSilence(w); clauses != nil {
 			return append(clauses, a.silence(last, woke)...)
 		}
 	}
@@ -60,11 +62,33 @@ func (a *analysis) silence(last *ledger.Entry, until time.Duration) []Clause {
 	return append([]Clause{c}, a.waitsAt(last.Op)...)
 }
 
-// beforeSilence lists what a waiter had missed, or had been told, when it fell silent; nil if it rightly waits.
-func (a *analysis) beforeSilence(last *ledger.Entry, freed *ledger.Version, woke time.Duration) []Clause {
-	if lost := a.lostReply(last); lost != nil {
-		return lost
+// beforeSilence lists why a waiter fell silent; nil if it did not, or rightly waits.
+func (a *analysis) beforeSilence(w waiter) []Clause {
+	switch {
+	case w.Activity == ledger.Refused:
+		return nil
+	case w.Activity == ledger.Hung, w.Activity == ledger.Disconnected && a.pollsRedis():
+		return a.hindrance(w)
 	}
+	return a.missedWakeUp(w.Last, w.freed, w.woke)
+}
+
+// pollsRedis is false of a lock whose waiters expect to be woken. They need no connection for their own requests.
+func (a *analysis) pollsRedis() bool {
+	return !a.Log.ZooKeeper && !slices.ContainsFunc(a.Entries, (*ledger.Entry).Listens)
+}
+
+// hindrance says what became of the last request of a call, and what its client did then.
+func (a *analysis) hindrance(w waiter) []Clause {
+	e := w.Last
+	if w.Activity == ledger.Hung {
+		e = w.Request
+	}
+	return slices.Concat([]Clause{a.replied(e, w.To)}, a.faultsOf(e, w.To), a.clausesOf(w.Observation, w.Conduct))
+}
+
+// missedWakeUp lists what a waiter that could have sent a request had missed, or had been told.
+func (a *analysis) missedWakeUp(last *ledger.Entry, freed *ledger.Version, woke time.Duration) []Clause {
 	for _, e := range a.Entries[last.Number:] {
 		if e.Kind == evidence.Expired && e.Client == last.Client && e.Time <= a.at && !e.Orphaned &&
 			(last.Session == 0 || last.Session == e.Session) {
@@ -160,31 +184,19 @@ func (a *analysis) freed(e *ledger.Entry) *ledger.Version {
 	return nil
 }
 
-// lostReply finds that a fault took the reply to a request, or to a handshake after it, without an error.
-func (a *analysis) lostReply(last *ledger.Entry) []Clause {
-	return a.firstLost(append([]*ledger.Entry{last}, a.FailedConnections(last.Client, last.Time, a.at)...))
-}
-
-func (a *analysis) firstLost(requests []*ledger.Entry) []Clause {
-	for _, e := range requests {
-		if c, faults := a.replied(e, a.at), a.faultsOf(e, a.at); faults != nil && lost(a.header, &c) &&
-			losing(a.header, &faults[0]) {
-			return append([]Clause{c}, faults...)
-		}
-	}
-	return nil
-}
-
-// unanswered finds a call of any kind that waits for a lost reply.
+// unanswered finds a call of any kind that sends nothing after a request whose reply was lost.
 func (a *analysis) unanswered() []Clause {
 	for op := range a.Calls() {
 		if !a.open(op) || !slices.Contains(a.v.Processes, a.Invocation(op).Process) {
 			continue
 		}
-		if e := a.lastRequest(op, a.v.To); e != nil && a.lasts(e.Sent, a.v.To) {
-			if lost := a.lostReply(e); lost != nil {
-				return append(lost, a.silence(e, a.v.To)...)
-			}
+		e := a.lastRequest(op, a.v.To)
+		if e == nil {
+			continue
+		}
+		w := a.waiterAfter(e, a.v.To)
+		if w.Activity == ledger.Hung || w.Activity != ledger.Refused && w.Last.Lost(w.To) && a.Log.Servers <= 1 {
+			return append(a.hindrance(w), a.silence(e, a.v.To)...)
 		}
 	}
 	return nil
@@ -214,12 +226,11 @@ func (a *analysis) silent() []Clause {
 		if c.Event, c.From, c.To = call, call.Time, woke; waits != nil {
 			c.Source = waits[0].Source
 		}
-		dials := a.FailedConnections(call.Node, call.Time, a.at)
-		clauses := a.firstLost(dials)
-		if clauses == nil && len(dials) > 0 {
-			clauses = []Clause{a.replied(ledger.Last(dials), a.v.To)}
+		var clauses []Clause
+		if dial := ledger.Last(a.FailedConnections(call.Node, call.Time, a.at)); dial != nil {
+			clauses = append([]Clause{a.replied(dial, a.at)}, a.faultsOf(dial, a.at)...)
 		}
-		return slices.Concat(a.firstFailure(op), clauses, []Clause{c}, waits)
+		return slices.Concat(a.firstFailure(op), clauses, []Clause{c}, a.activity(call.Node, nil, call.Time, a.at), waits)
 	}
 	return nil
 }

@@ -20,7 +20,7 @@ func (a *analysis) stuck() []Clause {
 	clauses := a.first(a.endlessRelease, a.leaked, a.asleep, a.leftInQueue, a.leakedOnMinority, a.unanswered, a.silent,
 		a.takenForNobody)
 	if clauses != nil { // behind a leftover, too, waiters come and go
-		return clauses
+		return a.withRefusals(clauses)
 	}
 	return a.first(a.livelock, a.freeLock)
 }

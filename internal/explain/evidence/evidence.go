@@ -53,6 +53,10 @@ type Log struct {
 	Origins map[int64]int64 `json:",omitempty"`
 	// DeadWrites has, for each machine, when it last wrote to a broken connection on which a write had failed before.
 	DeadWrites map[string]time.Duration `json:",omitempty"`
+	// Outages last from the failure of a machine's connection until a server's next message reaches the machine.
+	Outages Periods `json:",omitempty"`
+	// BlockedLoops are the times in which code blocked an event loop that had other tasks or timers.
+	BlockedLoops Periods `json:",omitempty"`
 	// Methods says where the lock's Lock, Unlock and so on are defined.
 	Methods map[string]Frame `json:",omitempty"`
 	// Absent names the optional methods that the lock does not have.

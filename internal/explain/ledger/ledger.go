@@ -32,7 +32,7 @@ type Ledger struct {
 	Entries []*Entry
 	// Slots are all keys and nodes, in the order of their first change.
 	Slots []Slot
-	// Directories are the nodes that have children at some time.
+	// Directories are the nodes that have children at some time, or are meant to.
 	Directories map[string]bool
 	// Mutex says that the lock has one holder at a time.
 	Mutex bool
@@ -49,6 +49,8 @@ type Ledger struct {
 	impacts   func() impact.List
 	tenures   func() *tenures
 	consulted func() map[string]bool
+	// worksInOwnCode says that the work of a job, or the duty of a loop, begins outside the installed packages.
+	worksInOwnCode bool
 }
 
 // call has the positions of a call's invocation and return. End is None while it is open.
@@ -64,6 +66,7 @@ func Join[Call ~call](h *history.History, calls []Call, lock string, mutex bool,
 	}
 	l.tenures, l.consulted = sync.OnceValue(l.deriveTenures), sync.OnceValue(l.findConsulted)
 	l.impacts = sync.OnceValue(func() impact.List { return impact.In(h) })
+	l.worksInOwnCode = worksInOwnCode(log)
 	for op, c := range calls {
 		l.calls = append(l.calls, call(c))
 		begin := l.Invocation(op)
@@ -91,7 +94,24 @@ func Join[Call ~call](h *history.History, calls []Call, lock string, mutex bool,
 			}
 		}
 	}
+	l.addEmptyDirectories()
 	return l
+}
+
+// addEmptyDirectories finds the persistent nodes below which a request has looked for another.
+func (l *Ledger) addEmptyDirectories() {
+	for _, s := range l.Slots {
+		first := l.versions[s][0]
+		if !s.IsNode() || l.Directories[s.Key] || !first.Exists() || first.Value.Ephemeral {
+			continue
+		}
+		prefix := s.Key + "/"
+		if slices.ContainsFunc(l.Entries, func(e *Entry) bool {
+			return len(e.Args) > 1 && strings.HasPrefix(e.Args[1], prefix)
+		}) {
+			l.Directories[s.Key] = true
+		}
+	}
 }
 
 func (l *Ledger) addEntry(recorded *evidence.Entry) *Entry {

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"crypto/sha1"
 	"fmt"
 	"regexp"
@@ -8,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 )
 
@@ -40,7 +42,34 @@ func (l *Ledger) Source(e *Entry) evidence.Frame {
 	if e == nil {
 		return evidence.Frame{}
 	}
-	return l.Top(e.Stack)
+	top := l.Top(e.Stack)
+	if !l.worksInOwnCode || isEditable(top) {
+		return top
+	}
+	return cmp.Or(l.callerOfLibrary(e), top)
+}
+
+// callerOfLibrary is the line at which an application called the lock library that sent a request. One from a callback
+// has no such frame, and goes by the request before it. The line is zero if none is known.
+func (l *Ledger) callerOfLibrary(e *Entry) evidence.Frame {
+	for _, sent := range slices.Backward(append(slices.Clone(l.byCall[e.Op]), e)) {
+		stack := slices.Concat(l.Stack(sent.Stack), sent.Caller)
+		if i := slices.IndexFunc(stack, isEditable); i >= 0 && sent.Sent <= e.Sent {
+			return stack[i]
+		}
+	}
+	return evidence.Frame{}
+}
+
+func isEditable(f evidence.Frame) bool { return !lockcode.IsInstalled(f.File) }
+
+func worksInOwnCode(log *evidence.Log) bool {
+	for _, stack := range log.Entered { // order-free: any will do
+		if len(stack) > 0 && isEditable(stack[0]) {
+			return true
+		}
+	}
+	return false
 }
 
 // Top is the line of a stack to show; zero if it is empty.

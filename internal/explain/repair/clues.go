@@ -24,6 +24,10 @@ type Clues struct {
 	OneQueue bool `json:"one_queue,omitempty"`
 	// Fenced says that the job declares that option.
 	Fenced bool `json:"fenced,omitempty"`
+	// Disconnected says that the client had lost its connection.
+	Disconnected bool `json:"disconnected,omitempty"`
+	// LocalError is the kind of error in which its calls ended without a request.
+	LocalError string `json:"local_error,omitempty"`
 }
 
 // CluesOf reads them from the ledger, and from the facts of the violation's cause.
@@ -37,7 +41,9 @@ func CluesOf(data *cause.Data, v checker.Violation, facts []cause.Clause) Clues 
 		return old.Exists() && data.MayBeLock(old) && (!key.Exists() || key.Writer == key.By) &&
 			(old.Writer.Client != key.By.Client || old.Writer.Process != key.By.Process)
 	}
+	f := cause.Facts{Data: data, Clauses: facts}
 	return Clues{
+		Disconnected: lostItsConnection(f), LocalError: localError(f),
 		NoTTL: slices.ContainsFunc(data.State(at), endless),
 		Taken: slices.ContainsFunc(data.Entries, func(e *ledger.Entry) bool {
 			return e.IsRequest() && e.Time <= at && slices.ContainsFunc(e.Versions, taken)

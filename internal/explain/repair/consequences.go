@@ -57,6 +57,11 @@ var consequences = []consequence{
 	{from: "overlap/expired/clock", names: "overlap/deleted/acquire overlap/overwritten/acquire"},
 	{from: "overlap/outlived/renewal-ended", names: "overlap/outlived/not-renewed"},
 
+	// A client that cannot send fails in whichever call comes next.
+	{from: "errors/needless/acquire", names: "errors/handle/*", when: sameLocalError},
+	{from: "stuck/asleep/no-connection", names: "stuck/asleep/no-re* errors/handle/*", when: withoutConnection},
+	{from: "stuck/asleep/no-retry", names: "stuck/asleep/no-connection"},
+
 	// A lock that stays blocks whoever comes next.
 	{from: "stuck/left/* stuck/idle/marker", names: "period/skipped/*"},
 	{from: "stuck/leaked/no-ttl", names: blockedByKey, when: withoutTTL},
@@ -86,6 +91,12 @@ func withOwnToken(_, run Run) bool     { return run.mistake() != cause.WrongToke
 func inSeparateQueues(_, run Run) bool { return !run.Clues.OneQueue }
 func afterFailedCall(_, run Run) bool  { return run.Needs == severity.FailedCall }
 func withoutTTL(_, run Run) bool       { return run.Clues.NoTTL }
+
+func withoutConnection(_, run Run) bool { return run.Clues.Disconnected }
+
+func sameLocalError(origin, run Run) bool {
+	return run.Clues.LocalError != "" && run.Clues.LocalError == origin.Clues.LocalError
+}
 
 // sameRelease is false if the facts show another mistake, as when one path sends the wrong token and another none.
 func sameRelease(origin, run Run) bool {

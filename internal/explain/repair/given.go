@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/impact"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
@@ -56,11 +55,32 @@ func neverAsked(f cause.Facts) bool {
 		f.FailedConnections(c.Event.Node, f.Invocation(f.Op(f.Find(cause.Returned).Event)).Time, c.Event.Time) == nil
 }
 
-// silentAfterFault is true if a client sends nothing after a fault of the network or a server. The record cannot
-// tell a client that does not connect again from a program that does not call it.
-func silentAfterFault(f cause.Facts) bool {
-	return f.Has(cause.Silent, cause.SentNothing) &&
-		f.LastFault(f.Violation.To, func(i impact.Impact) bool { return i.Effect == impact.Obstructs }) != nil
+// parentExists is true if a call failed after it had tried to create a directory that existed.
+func parentExists(f cause.Facts) bool {
+	c := f.Find(cause.Replied)
+	return c != nil && c.Request.Error == "NodeExists" && len(c.Request.Args) > 1 && f.Directories[c.Request.Args[1]]
+}
+
+// countsInTransaction is true if an acquire both counted the holders and added one between MULTI and EXEC.
+func countsInTransaction(f cause.Facts) bool {
+	c := f.Find(cause.Acquired)
+	return c != nil && slices.ContainsFunc(f.Requests(f.Op(c.Event)), func(e *ledger.Entry) bool {
+		return testsAndAdds(e) && ledger.Verb(e.Args) == "EXEC"
+	})
+}
+
+// permitLostToFault is true if a crash or a failed request kept a thread from returning its permit to a counter.
+func permitLostToFault(f cause.Facts) bool {
+	c := f.Find(cause.Returned)
+	if !f.Has(cause.Unbalanced) || c == nil {
+		return f.Has(cause.Unbalanced) && f.Has(cause.Crashed)
+	}
+	op, end := f.Op(c.Event), c.Event
+	if last := ledger.Last(f.Requests(op)); last != nil {
+		return last.Faults != nil && (last.Error != "" || !last.Answered(end.Time))
+	}
+	return f.ConductIn(ledger.Observation{Machine: end.Node, From: f.Invocation(op).Time, To: end.Time}).Activity ==
+		ledger.Disconnected
 }
 
 // skippedAcquire is true if work began without a request, and no fault can have made one fail.
@@ -71,6 +91,13 @@ func skippedAcquire(f cause.Facts) bool {
 
 // polls is true of a lock whose waiters never subscribe, watch or block.
 func polls(f cause.Facts) bool { return !anyRequest(f, (*ledger.Entry).Watches) }
+
+// pollsSlowly is true if the call of such a waiter sent another request after its silence.
+func pollsSlowly(f cause.Facts) bool {
+	c := f.Find(cause.Silent)
+	return polls(f) && c != nil && c.Request != nil &&
+		slices.ContainsFunc(f.Requests(c.Request.Op), func(e *ledger.Entry) bool { return e.Sent > c.From })
+}
 
 // counterLost is true if the counter fell by no client's doing and without a TTL, as in a restart or an eviction.
 func counterLost(f cause.Facts) bool {

@@ -41,6 +41,8 @@ func ofClause(f cause.Facts, c *cause.Clause) traits {
 		return ofDuty(f, c)
 	case cause.Silent:
 		return sentNothing
+	case cause.Refreshed:
+		return inScript.when(ledger.Verb(c.Request.Args) == "EVAL")
 	case cause.Prolonged:
 		return prolonged
 	case cause.Wrote:
@@ -81,7 +83,7 @@ func ofReply(c *cause.Clause) traits {
 	e := c.Request
 	switch {
 	case !e.Answered(c.To) || e.Error != "" && e.Error != "NodeExists":
-		return requestFailed | errorReply.when(e.Error != "" && e.Faults == nil)
+		return requestFailed | errorReply.when(e.Answered(c.To) && e.Faults == nil)
 	case e.Versions == nil:
 		return wasRefused
 	}

@@ -1,7 +1,6 @@
 package repair
 
 import (
-	"cmp"
 	"regexp"
 	"strings"
 
@@ -135,7 +134,7 @@ func Observed(f cause.Facts) Program {
 		p.traits |= ofClause(f, &f.Clauses[i])
 	}
 	p.traits |= ofIdleLoops(f)
-	p.ownFix, p.facts = cmp.Or(raceFix(f), connectionFix(f)), &f
+	p.ownFix, p.facts = raceFix(f), &f
 	return p
 }
 

@@ -60,6 +60,7 @@ var acquireRepairs = []Repair{
 		"stuck/leaked/refreshed overlap/expired/shortened",
 		[]step{
 			on(inScript, "Let the script set the TTL only if it grants the lock, and never lower another holder's."),
+			given(cites(cause.Unbalanced), "Set the TTL only if a permit was taken, in one script with the count."),
 			on(onRedis, "Set the TTL only if the lock was taken, in the same request: SET key token NX PX ttl."),
 		},
 		"A refused caller that sets the TTL changes the holder's lease, and callers that keep coming keep a dead " +
@@ -85,8 +86,7 @@ var acquireRepairs = []Repair{
 	{
 		"overlap/unchecked/no-write",
 		[]step{
-			on(requestFailed, "Return the error of a request that has failed or timed out, and not success.").
-				fixes(cause.IgnoredReply),
+			on(requestFailed, returnTheError).fixes(cause.IgnoredReply),
 			on(sentNothing, "Return success without a request only to the thread that holds the lock, and only while "+
 				"its hold is valid.").fixes(cause.NoRequest),
 			otherwise("Return success only if the reply says that the server has granted the lock to this thread.").
@@ -104,6 +104,9 @@ var acquireRepairs = []Repair{
 		[]step{
 			on(onZooKeeper, "Count the conflicting nodes with a lower sequence number, and succeed only if there are "+
 				"fewer than the limit."),
+			on(requestFailed, returnTheError),
+			given(countsInTransaction, "Correct the test of the transaction's reply: it must count every conflicting "+
+				"holder, and refuse at the limit."),
 			on(inScript, "Correct the test in the script: it must count every conflicting holder, and refuse at the "+
 				"limit."),
 			otherwise("Count the holders and add the new one in one atomic step, and succeed only if there were fewer " +

@@ -4,14 +4,13 @@ package repair
 var callRepairs = []Repair{
 	{
 		"errors/handle/*",
-		[]step{
+		append([]step{
 			given(neverAsked, "No call of this handle has sent a request. Do not keep the result of a setup or a "+
 				"connection that has failed: try it again in the next call."),
-			given(silentAfterFault, "Either the client does not connect again after the fault, or the handle's state is "+
-				"not reset on every path out of a hold or an acquire. Correct the one that the error comes from."),
+		}, byActivity(reconnectOrReset,
 			otherwise("Reset the handle's state on every path out of a hold or an acquire."),
 			also(onZooKeeper, "Allow for a node that has ended with its session."),
-		},
+		)...),
 		"A handle that keeps a hold which is over, or a connection that has failed, refuses all later calls.",
 	},
 	{
@@ -31,7 +30,9 @@ var callRepairs = []Repair{
 	},
 	{
 		"errors/needless/acquire",
-		[]step{
+		byActivity(reconnectOrReset,
+			given(parentExists, "The acquire fails because a parent node exists. Treat that reply as success when you "+
+				"create the path."),
 			on(sentNothing, "The acquire fails without a request. Do not let the handle's own state, or an earlier "+
 				"result, refuse a free lock."),
 			on(errorReply, "Correct the request that gets the error, or handle that error and try again."),
@@ -40,7 +41,7 @@ var callRepairs = []Repair{
 				"failure, and repeat the request."),
 			on(wasRefused, retryAfterRival),
 			otherwise("Wait or fail only while another holder has the lock, and check how the reply is read."),
-		},
+		),
 		"Callers rely on getting a lock that is free, whatever has happened to earlier attempts.",
 	},
 	{
@@ -50,14 +51,14 @@ var callRepairs = []Repair{
 	},
 	{
 		"errors/needless/release errors/needless/extend",
-		[]step{
+		byActivity(reconnectOrReset,
 			on(sentNothing, "The call fails without a request. Keep what it needs with the hold, and do not reuse the "+
 				"acquire's context."),
 			on(otherToken, matchTheToken),
 			on(onRedis|keptConnection, dropTheConnection),
 			on(requestFailed, "Correct the request that gets the error, or handle that error."),
 			otherwise("Use the [key] and the token of this very hold, and check how the reply is compared."),
-		},
+		),
 		"A valid holder is refused if another attempt has replaced its token, or if a success is misread.",
 	},
 	{

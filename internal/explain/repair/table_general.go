@@ -72,7 +72,8 @@ const (
 	resetTheFlags   = "Find what stops the call in its process, such as a flag or a mutex, and reset it in a [finally]."
 	retryAfterRival = "Refuse only while another client holds the lock, and try again when a rival's request gets in " +
 		"between."
-	keepAcquiring = "Keep trying to acquire after a request has failed."
+	returnTheError = "Return the error of a request that has failed or timed out, and not success."
+	keepAcquiring  = "Keep trying to acquire after a request has failed."
 	// A timeout that leaves the connection open is not on record, so this cannot claim that there is none.
 	limitTheWait      = "If nothing ends the wait for a lost reply well within the lease, set a timeout that does."
 	dropTheConnection = "The connection is used again after a request on it has timed out. Close it at a timeout or an " +

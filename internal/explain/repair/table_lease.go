@@ -1,6 +1,9 @@
 package repair
 
-import "github.com/picklock-dev/picklock/internal/explain/ledger"
+import (
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
+)
 
 // leaseRepairs are about how long the lock lasts.
 var leaseRepairs = []Repair{
@@ -8,23 +11,27 @@ var leaseRepairs = []Repair{
 		"overlap/outlived/not-renewed",
 		[]step{
 			on(shortTTL, sendTheLease),
+			given(cites(cause.Starved), unblockTheLoop),
 			on(renewsTooLate, "The renewal comes after the TTL has ended. Renew every third of the TTL, also while a "+
 				"piece of work runs."),
-			on(onRedis|ofJob, "No renewal reaches the server. If the job has a renewer, look for its error. "+
-				"Otherwise add one, or make the TTL and the declared {Lease} much longer than all the work of a call."),
+			on(onRedis|ofJob, "No renewal is sent. If the job has a renewer, check that it starts, that the work does not "+
+				"block it, and that it gets as far as its request. Otherwise add one, or make the TTL and the declared "+
+				"{Lease} much longer than all the work of a call."),
 		},
 		"The server frees the lock when its TTL ends, whether or not the work has. Each piece of work takes up to " +
 			"the declared longest time.",
 	},
 	{
 		"overlap/outlived/renewal-ended */unrenewed/gave-up */unrenewed/stopped fragile-renewal",
-		[]step{
+		append([]step{
 			on(shortTTL, sendTheLease),
-			on(waitEnded, keepRenewing),
-			on(requestFailed, keepRenewing+" "+limitTheWait),
-			otherwise("Keep renewing until the release, also after an error. Start a new renewer for each hold, and do " +
+			given(endedAfterError, keepRenewing),
+		}, byActivity(reconnectToRenew,
+			on(requestFailed, keepRenewing),
+			otherwise("Keep renewing until the release, also after an error. Start a new renewer for each hold, and do "+
 				"not let it end with the acquire."),
-		},
+			given(mayHaveTimedOut, "The renewer must outlive that error.").besides(),
+		)...),
 		"One lost reply is normal. A renewer that ends on it lets the lease run out under a holder that is well.",
 	},
 	{
@@ -97,6 +104,7 @@ var leaseRepairs = []Repair{
 		[]step{
 			on(otherToken, matchTheToken),
 			on(shortTTL, sendTheLease),
+			given(cites(cause.Starved), unblockTheLoop),
 			on(sentInVain, "The renewal is sent and does not set the TTL. Correct the cited request."),
 			otherwise("Renew every third of the lease, from a timer that neither the work nor a slow request can hold " +
 				"up."),

@@ -68,8 +68,10 @@ var loopRepairs = []Repair{
 	{
 		"leader/none/silent",
 		[]step{
+			on(requestFailed, replaceTheConnection).citing(cause.WroteInVain).fixes(cause.AfterError),
+			on(requestFailed, reconnectToLead).citing(cause.Disconnected).fixes(cause.AfterError),
 			on(waitEnded, keepAcquiring).fixes(cause.AfterError),
-			on(requestFailed, keepAcquiring+" "+limitTheWait).fixes(cause.AfterError),
+			on(requestFailed, limitTheWait+" The loop must outlive that error.").fixes(cause.AfterError),
 			on(keyExpired, acquireAfterExpiry).fixes(cause.AfterExpiry),
 			on(wasRefused, acquireAfterRefusal).fixes(cause.AfterRefusal),
 			otherwise("Keep trying to acquire after a refusal, an error or a lost lock.").fixes(cause.AfterSuccess),

@@ -137,6 +137,8 @@ var releaseRepairs = []Repair{
 	{
 		"stuck/leaked/release stuck/leaked/permit",
 		[]step{
+			given(permitLostToFault, "A count cannot tell that a fault has lost a permit. Keep an entry for each holder, "+
+				"with an expiry of its own."),
 			on(otherToken, matchTheToken),
 			on(sentNothing, "The release returns success without having sent a request. Send it on every path, and wait "+
 				"for its reply."),

@@ -1,14 +1,22 @@
 package repair
 
+import "github.com/picklock-dev/picklock/internal/explain/cause"
+
 // waitRepairs are about waiters that do not get a free lock.
 var waitRepairs = []Repair{
 	{
 		"stuck/asleep/no-reply hung-call",
-		[]step{
-			on(waitEnded, "The client gives the request up, and the call goes on waiting. Return that error, or try again."),
+		byActivity(reconnectToAcquire,
+			on(waitEnded, "The client gives the request up, and the call sends no other. Return that error, or make the "+
+				"next attempt on a new connection."),
 			otherwise("Give the client a timeout for connecting and for each request, well below the lease."),
-		},
+		),
 		"A request or a reply can be lost without any error, and many clients wait for ever by default.",
+	},
+	{
+		"stuck/asleep/no-connection",
+		byActivity(reconnectToAcquire, otherwise(reconnectToAcquire)),
+		"A connection that has failed stays unusable, and not every client library replaces it.",
 	},
 	{
 		"stuck/asleep/session",
@@ -29,6 +37,8 @@ var waitRepairs = []Repair{
 		[]step{
 			on(onZooKeeper, "Wait in a loop: look again after each event, and at once if the node to watch is already "+
 				"gone."),
+			given(lostItsConnection, reconnectToAcquire),
+			given(pollsSlowly, "The waiter does go on, but too late. Shorten its pause, and limit any backoff."),
 			given(polls, "Keep trying in a loop, with pauses of at most the lease, also after an error."),
 			otherwise("Wait in a loop: try again once the subscription is set, after each notification, and after a " +
 				"timeout of at most the key's TTL."),
@@ -37,12 +47,8 @@ var waitRepairs = []Repair{
 	},
 	{
 		"stuck/asleep/no-request stuck/idle/no-request code/deadlock/local",
-		[]step{
-			on(waitEnded, resetTheFlags),
-			on(requestFailed, resetTheFlags+" "+limitTheWait),
-			otherwise(resetTheFlags),
-			given(silentAfterFault, "If it is a connection that has failed, make the client connect again.").besides(),
-		},
+		byActivity(reconnectOrReset, otherwise(resetTheFlags),
+			given(cites(cause.Hung), "Also reset any flag or mutex in a [finally].").besides()),
 		"A flag or a mutex that an error leaves set keeps every later call from reaching the server.",
 	},
 	{

@@ -20,6 +20,8 @@ type entryCheck struct {
 	whole bool
 	// byFormerName counts a seed that two entries accept for the one with its former name.
 	byFormerName bool
+	// hasUndeclaredError says that the lock has that warning.
+	hasUndeclaredError bool
 }
 
 // acceptedDefects compares the entries for one lock with its rows, and objects to those that do not fit.
@@ -64,6 +66,9 @@ func (o Options) entryCheckOf(rows []*campaign.Row, s sample) *entryCheck {
 		c.whole = c.whole && row.Shard.Whole() && !row.Interrupted && row.Catch == nil
 		for _, d := range row.Defects {
 			names = append(names, d.Name)
+		}
+		for _, w := range row.Warnings {
+			c.hasUndeclaredError = c.hasUndeclaredError || w.Name == scenarios.UndeclaredError
 		}
 	}
 	slices.Sort(names)
@@ -164,7 +169,7 @@ func (c *entryCheck) compare(k campaign.KnownDefect, row *campaign.Row) Defect {
 		d.Exact = &exact
 	}
 	if !d.Fails() && d.Counted && !inherited.inSuite() && !c.recurs(k) {
-		if d.absent = true; k.Seeds >= accepted.Recurring && !accepted.WasOverreported(k.Name) {
+		if d.absent = true; k.Seeds >= accepted.Recurring && !accepted.WasOverreported(k.Name, c.hasUndeclaredError) {
 			d.Status = Gone
 		}
 	}
@@ -193,8 +198,13 @@ func (c *entryCheck) updated(k campaign.KnownDefect, owned occurrences) campaign
 // also those that did not reach its violation, since the entries of 2dcf3828 counted them.
 func (c *entryCheck) eased(k campaign.KnownDefect, owned occurrences) occurrences {
 	eased := owned.where(func(x occurrence) bool {
-		return c.whole && x.row.Scenario.Cases == scenarios.Enumerated &&
-			accepted.Eased(k.KnownDefect, cmp.Or(x.Injected, x.Needs))
+		needed := cmp.Or(x.Injected, x.Needs)
+		acceptsUnderOtherName := func(other campaign.KnownDefect) bool {
+			return other.Name != k.Name && accepted.Match(other.KnownDefect, x.seed()) >= accepted.Renamed &&
+				!accepted.Eased(other.KnownDefect, needed)
+		}
+		return c.whole && x.row.Scenario.Cases == scenarios.Enumerated && accepted.Eased(k.KnownDefect, needed) &&
+			!slices.ContainsFunc(c.entries, acceptsUnderOtherName)
 	})
 	least := eased.exact(k).Needs
 	return eased.where(func(x occurrence) bool { return x.Needs == least })

@@ -15,6 +15,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/gate"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
+	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/search"
 )
 
@@ -25,7 +26,10 @@ func (tr *trial) failures(r *gate.Result) []string {
 	list := summary.Defects(r.Defects, r.Rows, testing.Verbose())
 	if len(decide.Showing(r.Defects)) == 0 {
 		incomplete := tr.incomplete(r.Result)
-		if len(incomplete) == 0 { // a wrong declaration causes warnings of its own, which would bury its message
+		// A wrong declaration causes warnings of its own, which would bury its message. But an undeclared refusal can be
+		// why a scenario had too few holders.
+		isUndeclared := func(w decide.Warning) bool { return w.Name == string(scenarios.UndeclaredError) }
+		if len(incomplete) == 0 || slices.ContainsFunc(r.Warnings, isUndeclared) {
 			notes = append(notes, tr.warnings(r))
 		}
 		return nonEmpty(slices.Concat(objections, incomplete, notes, []string{list}))

@@ -67,6 +67,8 @@
 //	busy SPAN                     its only thread has polled the clock for this long; the rest of the step comes after
 //	                              that, and so do further events
 //	blocked SPAN <STACK>          a call has kept its event loop from running for this long
+//	starving 0 <STACK>            code begins to block an event loop that has other tasks or timers; only if TRACED
+//	resumed 0                     that has ended; the end of busy implies it
 //	return CALL ok|busy|cancelled|error <TEXT>
 //	                              after new, TEXT lists the handle's methods, "lost" if it reports losses,
 //	                              and NAME=true for its properties that are true

@@ -120,6 +120,7 @@ func (m *machine) boot() bool {
 	environment := m.on.Environment() // only once, since it makes Redis clients
 	m.standIn = declared.StandInOf(environment.Context)
 	m.errors = m.standIn.(declared.ErrorSink)
+	m.eventLoop().LoopResumed() // the previous process may have died with its loop blocked
 	traced := "0"
 	if m.process.Traced() {
 		traced = "1"
@@ -216,8 +217,8 @@ func (m *machine) perform(a *action, now time.Time) {
 		m.process.BackOff(min(micros(a.id), max(maxTimeout, 2*m.process.Elapsed())))
 	case "broken":
 		m.wroteInVain(a.id)
-	case "blocked":
-		m.process.BlockedLoop(lockcode.Site(lockcode.Blame(lockcode.Parse(a.detail))), micros(a.id))
+	case "blocked", "starving", "resumed":
+		m.noteEventLoop(a)
 	case "raised":
 		m.raised(a)
 	case "log":

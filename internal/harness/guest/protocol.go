@@ -59,7 +59,7 @@ var shapes = map[string]string{
 	"job": "it", "leader": "it", "work": "ind", "leave": "i", "duty": "id", "access": "inwtved",
 	"effect": "ind", "item": "ind", "looped": "i", "lockkey": "it", "drafted": "it", "alive": "iw",
 	"log": "it", "raised": "itd", "abort": "iwtd", "refuse": "itd", "unloaded": "itd", "idle": "i",
-	"busy": "i", "broken": "i", "blocked": "id",
+	"busy": "i", "broken": "i", "blocked": "id", "starving": "id", "resumed": "i",
 }
 
 func parseAction(line string) (a action, err error) {

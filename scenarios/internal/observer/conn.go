@@ -87,6 +87,7 @@ func (o *Observer) Message(fate sim.Fate, m *sim.Message) {
 		}
 		for _, e := range f.carries {
 			if m.Number > 0 || m.What() == "opened" {
+				o.endOutage(c)
 				e.Arrived = max(o.world.Now(), 1)
 				c.awaited = slices.DeleteFunc(c.awaited, func(other *entry) bool { return other == e })
 			}
@@ -130,6 +131,9 @@ func (o *Observer) written(c *conn, f *flight, m *sim.Message) {
 		c.closed = true
 		for _, e := range c.awaited {
 			e.Closed = max(o.world.Now(), 1)
+			if e.Blocked == 0 && !c.failed {
+				o.beginOutage(c)
+			}
 		}
 	case m.What() == "end" && !c.closed:
 		c.hungUp = true
@@ -163,6 +167,7 @@ func (o *Observer) Broken(id uint64) {
 		for _, e := range c.awaited {
 			c.reset(e, max(o.world.Now(), 1))
 		}
+		o.beginOutage(c)
 	}
 }
 
@@ -191,4 +196,16 @@ func (o *Observer) failedWrites() (all []*entry) {
 		}
 	}
 	return all
+}
+
+func (o *Observer) beginOutage(c *conn) {
+	if c.process.Context().Err() == nil {
+		o.outages.Begin(evidence.Period{Machine: c.client, From: o.world.Now()})
+	}
+}
+
+func (o *Observer) endOutage(c *conn) {
+	if !c.closed {
+		o.outages.End(c.client, o.world.Now())
+	}
 }

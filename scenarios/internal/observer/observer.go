@@ -33,6 +33,7 @@ type Observer struct {
 	entries    []*entry
 	conns      map[uint64]*conn // of clients to servers
 	strikes    []strike
+	outages    evidence.Periods
 	failovers  []evidence.Failover
 	stores     map[string]store
 	sessions   map[int64]*conn         // the latest connection of each ZooKeeper session
@@ -272,6 +273,7 @@ func (o *Observer) Finish() *evidence.Log {
 	o.entries = slices.DeleteFunc(o.entries, o.asking.hides)
 	o.ended = true
 	return &evidence.Log{
+		Outages: o.outages,
 		Entries: finished(o.entries), Handshakes: finished(handshakes), Failovers: o.failovers, Libraries: o.libraries,
 		Blocked: o.blocked(), Background: o.background, Spawned: o.spawned, Qualified: o.keys.qualified(),
 		Disconnects: o.disconnects,

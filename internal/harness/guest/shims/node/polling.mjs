@@ -24,6 +24,7 @@ export function countReading() {
     machine.immediates.clear();
     throw new Error(ENDLESS);
   }
+  if (machine.traced && waited === 0) machine.send(`starving 0 ${encode(here())}`);
   const span = Math.max(1000, Math.floor(waited / GROWTH));
   readings = 0;
   waited += span;

@@ -71,6 +71,19 @@ def _report_blocked_loop(span: int) -> None:
         machine.send(f"blocked {span} {host.encode(stacks.site() or stacks.of_frame(waiter))}")
 
 
+def _report_starving() -> bool:
+    """Reports a wait that is about to keep other tasks or timers of an event loop from running."""
+    loop: Any = asyncio._get_running_loop()
+    if loop is None or scheduler.machine.preemptible or not _is_users_callback(sys._getframe(2)):
+        return False
+    others = asyncio.all_tasks(loop) - {asyncio.current_task(loop)}
+    has_tasks = any(getattr(task.get_coro(), "cr_code", None) is not Caller._serve.__code__ for task in others)
+    if not has_tasks and all(timer.cancelled() for timer in loop._scheduled):
+        return False
+    scheduler.machine.send(f"starving 0 {host.encode(stacks.site())}")
+    return True
+
+
 def _is_users_callback(frame: FrameType | None) -> bool:
     """False in the loop's own wait, and in a constructor or a plain method, which only the shim runs on the loop."""
     while frame:
@@ -85,6 +98,7 @@ def _is_users_callback(frame: FrameType | None) -> bool:
 
 def install() -> None:
     scheduler.after_waiting = _report_blocked_loop
+    scheduler.report_starving = _report_starving
     patch(asyncio, sleep=_noted_sleep)
     patch(asyncio.BaseEventLoop, create_task=_create_named_task, default_exception_handler=_handle_exception)
 

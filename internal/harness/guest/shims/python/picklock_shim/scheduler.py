@@ -147,6 +147,7 @@ next_event: Callable[[], object] = object  # both are set by events.serve
 before_blocking: Callable[[], object] = object
 trace_thread: Callable[[], object] = object  # set by preemption.install
 after_waiting: Callable[[int], None] | None = None  # set by coroutines.install
+report_starving: Callable[[], bool] = bool  # likewise
 _idle_carriers: list[_Carrier] = []
 
 
@@ -199,12 +200,15 @@ def block(ready: Callable[[], object], timeout: float | None = None) -> bool:
         if machine.traced or machine.locates:
             before_blocking()
         began = machine.monotonic
+        is_starving = machine.traced and report_starving()
         successor = _pick()
         if successor is not task:
             successor.carrier.gate.release()
             task.carrier.gate.acquire()
         task.ready = bool  # or it would keep a dropped socket open
         task.resume()
+        if is_starving and not machine.ended:
+            machine.send("resumed 0")
         if after_waiting and machine.monotonic > began:
             after_waiting(machine.monotonic - began)
     check_alive()
