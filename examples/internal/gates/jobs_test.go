@@ -147,6 +147,24 @@ func TestCorrectedHeadlines(t *testing.T) {
 	}
 }
 
+// TestCorrectedActivities runs gates that passed with 3066aaff. That release guessed what a stuck client was doing, and
+// asked a lock that refuses at once again every 10 ms.
+func TestCorrectedActivities(t *testing.T) {
+	directory, command := unpack(t, "3066aaff")
+	installRedisPy(t, directory)
+	python := install(t, directory, "kazoo==2.11.0")
+	for lock, scenarios := range map[string][]string{
+		"InstantRefusal": nil, "OwnTimeout": {"late-clean-up", "swarm"}, "OneShot": {"crash", "lost-release"},
+		"FailsOpen": {"server-away", "error-replies"}, "RefusalRenews": {"crash"}, "ParentExists": {"stampede"},
+		"DeadConnection": {"lost-acquire", "server-away"},
+	} {
+		t.Run(lock, func(t *testing.T) {
+			arguments := append(gateOf("locks.py", python), "--impl", "python/"+lock, "--baseline", lock+".yaml")
+			run(t, directory, command, append(arguments, scenarios...)...)
+		})
+	}
+}
+
 // gateOf is the arguments that run the default suite on a file in Python or Node.
 func gateOf(file, python string) []string {
 	arguments := []string{"run", "--shrink-budget", "0s", "--in", file}
