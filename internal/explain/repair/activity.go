@@ -18,7 +18,7 @@ func byActivity(disconnected string, silent ...step) []step {
 }
 
 const unblockTheLoop = "Nothing else runs while the event loop is blocked, not even a renewal. Move the blocking " +
-	"code to another thread, or use its asynchronous form."
+	"code to another thread and wait for that before the release, or use its asynchronous form."
 
 // A client library can fail a call on a dead connection without any trace. So these steps cannot claim that the program
 // has stopped calling it.

@@ -50,7 +50,7 @@ func TestPausesAfterInstantRefusalsGrow(t *testing.T) {
 
 func TestClientThatOnlyFailsGetsAVerdict(t *testing.T) {
 	lock := startInstantRefusal(t).named("OnlyFails")
-	entry, scenario := lock.Locks[0].Entry, lock.scenario("late-clean-up")
+	entry, scenario := lock.Entry, lock.scenario("late-clean-up")
 	o, err := runner.Finish(t, runner.Setup{
 		Scenario: scenario, Implementation: entry.Name, Locks: (*runner.Locks)(nil).With(entry), Seed: 1,
 		Oversleep: runner.OversleepOf(scenario, 1),

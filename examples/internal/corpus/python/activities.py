@@ -66,10 +66,17 @@ class Semaphore(Lock):
     permits = 2
     spare = 0
 
+    def lock(self, call: Call) -> bool:
+        began = time.monotonic()  # the score is older than the request that stores it
+        acquired = super().lock(call)
+        if acquired:
+            call.until(time.time() + began + 0.98 * self.m.lease - time.monotonic())
+        return acquired
+
     def attempt(self) -> bool:
         seconds, micros = self.db.time()
         key, now = self.m.key, seconds + micros / 1e6
-        steps = self.db.pipeline().zremrangebyscore(key, 0, now - self.m.lease - 0.1).zadd(key, {self.token: now})
+        steps = self.db.pipeline().zremrangebyscore(key, 0, now).zadd(key, {self.token: now + self.m.lease + 0.1})
         if steps.zcard(key).execute()[2] <= self.m.permits + self.spare:
             return True
         self.unlock()
@@ -148,7 +155,11 @@ class Job:
                 await self.db.eval(IF_MINE, 1, "export", token, "PEXPIRE", "export", 1000)
 
     async def export(self) -> None:
-        await asyncio.to_thread(self.m.work_sync)
+        work = asyncio.ensure_future(asyncio.to_thread(self.m.work_sync))
+        try:
+            await asyncio.shield(work)
+        finally:
+            await work  # a cancellation does not stop the thread
 
     async def run(self) -> None:
         token = uuid.uuid4().hex
