@@ -28,8 +28,8 @@ func (tl *Timeline) gaveUpWaiting(o *operation) bool {
 	return tl.timedOut(o) || tl.Events[o.ret].Contended && tl.takenByOthers(o)
 }
 
-// takenByOthers reports whether the lock was another client's during an acquire. On the server, a hold begins within its
-// acquire and ends within its release, or a lease later. What the faults have left there also keeps the lock taken.
+// takenByOthers reports whether the lock was another client's during an acquire. On the server, a hold begins within
+// its acquire and ends within its release, or a lease later. What the faults have left there also keeps it taken.
 func (tl *Timeline) takenByOthers(o *operation) bool {
 	called, lease := tl.Events[o.call].Time, tl.Header.Lease
 	if len(tl.impacts) > 0 && called < tl.Events[tl.healed].Time+tolerance.LeftoverLeases*lease {

@@ -8,8 +8,12 @@ import (
 
 func TestParseOversleep(t *testing.T) {
 	for _, want := range []Oversleep{
-		{After: 2}, {After: 128, UntilHeal: true}, {After: 2, Brief: true}, {After: 2, Brief: true, Anywhere: true},
-		{After: 2, Paced: true}, {After: 2, Brief: true, Anywhere: true, Paced: true, UntilHeal: true},
+		{After: 2},
+		{After: 128, UntilHeal: true},
+		{After: 2, Brief: true},
+		{After: 2, Brief: true, Anywhere: true},
+		{After: 2, Paced: true},
+		{After: 2, Brief: true, Anywhere: true, Paced: true, UntilHeal: true},
 	} {
 		if got, err := ParseOversleep(want.String()); got != want || err != nil {
 			t.Errorf("%q is read as %v (%v)", want, got, err)
