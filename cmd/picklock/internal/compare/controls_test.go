@@ -82,6 +82,15 @@ func TestLongWorkIsNoPlainContention(t *testing.T) {
 	}
 }
 
+// The work of this form nearly fills a lease, but only its timed acquire breaks the fair lock.
+func TestControlWithATimeoutIsNoLongWork(t *testing.T) {
+	groups := planned(t, 1, []string{"zk/fair"}, "slow-request").rows[0].cells[0].groups
+	g := groups[slices.IndexFunc(groups, func(g *cases.Group) bool { return g.Name == "idle-ping" })]
+	if g.Control.Column != cases.Timeout {
+		t.Errorf("its control counts for %s", g.Control.Column)
+	}
+}
+
 func TestBadControlCountsForItsColumn(t *testing.T) {
 	table := planned(t, 1, []string{"redis/setnx-px"}, "none", "long-work", "crash")
 	none, longWork, crash := table.rows[0].cells[0], table.rows[0].cells[1], table.rows[0].cells[2]

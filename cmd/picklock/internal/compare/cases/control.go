@@ -30,12 +30,16 @@ type Control struct {
 func newControl(of string, s *scenarios.Scenario, in *situation) *Control {
 	c := &Control{Case: Case{Name: path.Join(of, controlSuffix), Scenario: s}, Column: PlainContention}
 	longest := s.Lease / time.Duration(oneLease) * time.Duration(withinLease)
+	givesUp := hasStep(s, func(step scenarios.Step) bool { return step.Verb == scenarios.Try || step.Timed })
+	if givesUp { // that is the likelier reason, unless the work really outlasts the lease
+		longest = s.Lease
+	}
 	switch {
 	case in != nil && in.name == successor:
 		c.Column = ExpiryRace
 	case hasStep(s, func(step scenarios.Step) bool { return step.Verb == scenarios.Work && step.For.Max > longest }):
 		c.Column = LongWork
-	case hasStep(s, func(step scenarios.Step) bool { return step.Verb == scenarios.Try || step.Timed }):
+	case givesUp:
 		c.Column = Timeout
 	}
 	return c
