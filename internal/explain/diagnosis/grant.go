@@ -49,7 +49,13 @@ func (o overlap) unearnedGrant() *Diagnosis {
 const outOfTurn = "overlap/unchecked/no-write overlap/unchecked/wake-up overlap/unchecked/order overlap/unchecked/limit"
 
 func (r *run) acquireOf(g *ledger.Grant) acquire {
-	return acquire{run: r, op: g.Op, call: r.Invocation(g.Op), grant: r.Result(g.Op), last: g.Last}
+	a := acquire{run: r, op: g.Op, call: r.Invocation(g.Op), grant: r.Result(g.Op), last: g.Last}
+	for _, e := range r.Requests(g.Op) { // the grant lacks a request that reached the server only after it
+		if e.Time > a.grant.Time && !r.Incidental(e) && (a.last == nil || e.Sent > a.last.Sent) {
+			a.last = e
+		}
+	}
+	return a
 }
 
 // entered adds the grant to the facts of a flaw.

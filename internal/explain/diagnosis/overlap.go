@@ -7,7 +7,6 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/tolerance"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
@@ -104,12 +103,12 @@ func (o overlap) secondThread() *Diagnosis {
 		o.Machine(b.Holder.Process) != o.Machine(b.Rival.Process) {
 		return nil
 	}
-	call, grant := o.Invocation(b.Rival.Op), o.Result(b.Rival.Op)
-	if len(b.Holder.Writes) == 0 || b.Rival.Last != nil || tolerance.TimedOut(call.Wait, grant.Time-call.Time) {
+	a := o.acquireOf(b.Rival)
+	if len(b.Holder.Writes) == 0 || a.last != nil || a.isTimeUp() {
 		return nil
 	}
 	return found(ThreadEnters, "one thread of %s had acquired at %s, and another's acquire succeeded at %s without a "+
-		"request", call.Node, b.Holder.Start, grant.Time).blaming(o.method(call))
+		"request", a.call.Node, b.Holder.Start, a.grant.Time).blaming(o.method(a.call))
 }
 
 func (r *run) method(call *history.Event) evidence.Frame {
