@@ -59,7 +59,7 @@ func TestMutantsGetWorseRows(t *testing.T) {
 
 // isolatedMutants overlap under isolated-server. So do their locks, but only in the form catching-up.
 var isolatedMutants = []string{
-	"zk/fair-repaired!sync-proof", "zk/fair-repaired!whole-timeout",
+	"zk/fair-repaired!read-proof", "zk/fair-repaired!sync-proof", "zk/fair-repaired!whole-timeout",
 	"zk/locker!deadline-from-answer", "zk/locker!read-proof", "zk/locker!sync-proof", "zk/locker!whole-timeout",
 }
 
