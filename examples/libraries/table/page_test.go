@@ -31,6 +31,8 @@ func TestCatalogHasTheBuiltInColumns(t *testing.T) {
 	checkout, _ := published(t)
 	files, err := os.ReadDir(checkout.Path("cmd/picklock/internal/compare/cases/columns"))
 	must(t, err)
+	// The column reentry applies only to some locks, so the table of libraries leaves it out.
+	files = slices.DeleteFunc(files, func(file os.DirEntry) bool { return file.Name() == "reentry.yaml" })
 	if len(files) != len(catalog.Columns) {
 		t.Errorf("compare has %d columns, and the catalog %d", len(files), len(catalog.Columns))
 	}
