@@ -49,7 +49,7 @@ func readServerEvents(h *history.History) *serverEvents {
 	s := &serverEvents{requests: map[string][]*history.Event{}, known: map[grantTime]Expiry{}}
 	hasSessions, changesNodes := false, false
 	for i := range h.Events {
-		e := &h.Events[i]
+		e := withDecodedEffect(h, &h.Events[i])
 		if e.F == history.LeaseClock && e.Fault != nil && e.Fault.Kind == history.FaultClockStep {
 			s.clockSteps = append(s.clockSteps, e)
 		}

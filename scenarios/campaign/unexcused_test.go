@@ -30,6 +30,7 @@ faults: `+fault))
 }
 
 func TestSweepExcusesNothing(t *testing.T) {
+	const renewing = "\nimplementations: {redis/setnx-px: {knobs: {renew: on}}}"
 	for _, c := range []struct {
 		lock, work, fault       string
 		gateView, overlap, star bool
@@ -40,6 +41,9 @@ func TestSweepExcusesNothing(t *testing.T) {
 		{lock: "redis/getset-repaired", work: "1500ms", fault: "evict * on redis at 500ms", overlap: true, star: true},
 		{lock: "redis/getset", work: "1500ms", fault: "clock timeserver step +5s at 500ms", overlap: true, star: true},
 		{lock: "redis/getset", work: "3s", overlap: true},
+		// These holds have outlasted their first lease.
+		{lock: "redis/setnx-px", work: "6s", fault: "evict * on redis at 3400ms" + renewing, overlap: true, star: true},
+		{lock: "zk/fair", work: "9s", fault: "\nserver: zookeeper", overlap: true, star: true},
 	} {
 		sweep := Sweep{
 			Entrants: []Entrant{{holderAndWaiter(t, c.work, c.fault), c.lock}}, Seeds: scenarios.SeedsUpTo(1),
