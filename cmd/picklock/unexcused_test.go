@@ -152,7 +152,7 @@ func checkAgreement(t *testing.T, scenario, lock string) {
 	}
 	if difference != "" && namesClients("sweep") && namesClients("envelope") {
 		t.Logf("%s without retries: %s", lock, difference)
-		difference = newMeasurement(t, "retries: 3\n"+scenario).disagreement(lock)
+		difference = newMeasurement(t, "production: true\n"+scenario).disagreement(lock, "--transport", "wire")
 	}
 	if difference != "" {
 		t.Errorf("%s: %s", lock, difference)
@@ -160,8 +160,8 @@ func checkAgreement(t *testing.T, scenario, lock string) {
 }
 
 // disagreement is "" if all three commands find an overlap or none does, and the sweep counts a star of the table.
-func (m measurement) disagreement(lock string) string {
-	flags := []string{"--seeds", "1-10", "--width", "85mm", "--vary"}
+func (m measurement) disagreement(lock string, flags ...string) string {
+	flags = append(flags, "--seeds", "1-10", "--width", "85mm", "--vary")
 	cell := m.rows("compare", lock, "--plots=false", "--seeds", "1-10")[0]
 	overlap, star := false, false
 	for _, row := range m.rows("sweep", lock, append(flags, "lease=1s")...) {
