@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 )
@@ -53,6 +54,9 @@ func hungUntilTimeout(f cause.Facts) bool {
 
 // endedAfterError is true if no renewer was left after a renewal had failed.
 func endedAfterError(f cause.Facts) bool { return f.Has(cause.RenewerEnded) && f.Has(cause.Replied) }
+
+// holdEndedEarly is true if the holder did stop, and the violation is that it had to.
+func holdEndedEarly(f cause.Facts) bool { return f.Violation.Kind == checker.KindNotRenewed }
 
 // mayHaveTimedOut is true of a renewer that seems to hang. A timeout that leaves the connection open is not on record.
 func mayHaveTimedOut(f cause.Facts) bool { return f.Has(cause.Hung) && !f.Has(cause.RenewerEnded) }

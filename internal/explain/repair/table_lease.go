@@ -40,6 +40,8 @@ var leaseRepairs = []Repair{
 			on(onZooKeeper, stopWithTheSession),
 			on(errorReply, "Correct the renewal, or handle the error that it gets. If none succeeds for a lease, "+
 				"[stop]."),
+			given(holdEndedEarly, "The hold ends because no renewal has completed. Give a renewal time for its reply, but "+
+				"well below the lease, and send the next one while the lease lasts."),
 			otherwise("Set a timer that does not wait for the renewals, and [stop] before a lease has passed since " +
 				"the last successful one was sent."),
 		},
