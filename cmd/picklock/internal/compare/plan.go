@@ -93,7 +93,6 @@ func (t *table) cellFor(l lock, col *column, maker *cases.Maker) (*cell, error) 
 		return nil, fmt.Errorf("%s: each lock would get cases of its own; remove the key \"cases\"", s.Word())
 	}
 	s.BlackBox, s.AsDeployed, s.RealTiming = true, true, true
-	s.ResendJitter = s.ResendJitter || !col.States("resend-jitter")
 	if s.Servers > 1 && !l.entry.Library {
 		s.StaggerFailures = true
 	}

@@ -39,11 +39,7 @@ type Column struct {
 	BuiltIn bool
 
 	forms []form
-	keys  map[string]bool
 }
-
-// States reports whether the file has a key.
-func (c *Column) States(key string) bool { return c.keys[key] }
 
 // BuiltIn returns the scenarios of the built-in columns.
 func BuiltIn() (all []*scenarios.Scenario) {
@@ -108,12 +104,6 @@ func read(word string) (c *Column, err error) {
 	}
 	if err != nil {
 		return nil, err
-	}
-	var values map[string]document.Value
-	_ = document.Decode(c.Text, &values, "a scenario") // the parser of scenarios has the better message
-	c.keys = map[string]bool{}
-	for key := range values { // order-free: fills a map
-		c.keys[key] = true
 	}
 	c.forms, err = readForms(c.Text)
 	if err != nil {

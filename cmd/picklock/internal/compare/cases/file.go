@@ -102,7 +102,7 @@ func (f *form) file(word string, s *situation, m moment.Moment, column []byte) [
 		column = []byte(without(column, "server"))
 	}
 	if f.fixedResends {
-		text = append(text, "resend-jitter: false\n"...)
+		column = []byte(without(column, "resend-jitter"))
 	}
 	if f.needs != "" {
 		text = fmt.Appendf(text, "needs: %s\n", f.needs)

@@ -12,6 +12,7 @@ until: 16 leases
 grace: 12 leases
 black-box: true
 as-deployed: true
+resend-jitter: true
 compare:
   - name: prompt
     draw: any-work

@@ -20,6 +20,7 @@ until: 16 leases
 grace: 12 leases
 black-box: true
 as-deployed: true
+resend-jitter: true
 compare:
   # The cuts at the start choose the server of each client. The later one of c1 marks it as hit by the fault.
   - name: follower
