@@ -47,7 +47,7 @@ func (t *SweepTotals) leniencyWarning() string {
 	switch {
 	case t.some(func(c *sweepCell) bool { return c.View == gateView }):
 		return GateViewWarning
-	case t.some(func(c *sweepCell) bool { return c.View == "" && !c.Real && c.couldLoseALease() }):
+	case t.some(func(c *sweepCell) bool { return c.View == "" && c.ran() && !c.Real && c.couldLoseALease() }):
 		return "An earlier release excused overlaps and stopped holders at their lease, so this sweep may lack overlaps " +
 			"and its rates may be too high; run it again."
 	}
