@@ -36,6 +36,7 @@ func newHerd(env impl.Environment, settings impl.Settings) (impl.Lock, error) {
 		return nil, fmt.Errorf("%s: Environment.ZooKeeper is a %T, which has no method ChildrenW; use a *zk.Conn",
 			entry.Name, env.ZooKeeper)
 	}
+	site.enableReplyTimeout()
 	return &Repaired{newContender(site), settings.Owner}, nil
 }
 

@@ -67,6 +67,7 @@ func NewRepaired(env impl.Environment, settings impl.Settings) (*Repaired, error
 	if err != nil {
 		return nil, err
 	}
+	site.enableReplyTimeout()
 	return &Repaired{newContender(site), settings.Owner}, nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/base/zkreplies"
 )
 
 // A hold's first deadline assumes that the client's pings have been arriving. After a pause of the process or a stall
@@ -29,4 +30,11 @@ func (a *attempt) outlastStall() (waited bool, err error) {
 	a.stalled = false
 	a.progress(a.timing.PingInterval())
 	return true, err
+}
+
+// enableReplyTimeout covers a stall between two attempts in a simulation. In production, WatchTimeout does that.
+func (t *site) enableReplyTimeout() {
+	if client, isSimulated := t.zookeeper.(zkreplies.Enabler); isSimulated && !t.off(stallIgnored) {
+		client.EnableReplyTimeout()
+	}
 }

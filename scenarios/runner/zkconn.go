@@ -7,7 +7,6 @@ import (
 	"io"
 	"net"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -15,7 +14,6 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/zklock"
-	"github.com/picklock-dev/picklock/internal/base/zkreplies"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 	"github.com/picklock-dev/picklock/scenarios/internal/session"
@@ -31,6 +29,7 @@ type zooKeeperLink struct {
 	conn     *zk.Conn
 	events   *zklock.Session
 	sessions *session.Tracker
+	replies  *replyTimeout
 	shared   bool // an elder thread opens it
 }
 
@@ -73,7 +72,7 @@ func (c *client) followSessions() *session.Tracker {
 // dial connects with an unmodified client library.
 func (l *zooKeeperLink) dial() error {
 	c, p := l.client, l.client.process
-	l.sessions = c.followSessions()
+	l.sessions, l.replies = c.followSessions(), &replyTimeout{}
 	provider := c.hosts()
 	conn, events, err := zk.Connect([]string{scenarios.ZooKeeperMachine}, c.run.scenario.Lease,
 		zk.WithDialer(func(network, address string, timeout time.Duration) (net.Conn, error) {
@@ -89,7 +88,7 @@ func (l *zooKeeperLink) dial() error {
 			if err != nil {
 				return nil, err
 			}
-			return zkConn{Conn: c.withReplyTimeout(conn), process: p}, nil
+			return zkConn{Conn: l.replies.wrap(c, conn), process: p}, nil
 		}),
 		zk.WithHostProvider(provider),
 		zk.WithLogger(zkSilence{}), zk.WithLogInfo(false),
@@ -101,21 +100,6 @@ func (l *zooKeeperLink) dial() error {
 	context.AfterFunc(p.Context(), conn.Close)
 	l.conn, l.events = conn, zklock.Watch(c.late(events), func(f func()) { p.Go("events", f) })
 	return nil
-}
-
-// withReplyTimeout does for the repaired locks what zklock.WatchTimeout does about watch events in production. It is
-// part of their safeguard against stalls, so the mutant without that does not get it.
-func (c *client) withReplyTimeout(conn net.Conn) net.Conn {
-	r := c.run
-	lock, mutations, _ := strings.Cut(r.entry.Name, "!")
-	isRepaired := lock == "zk/fair-repaired" || lock == "zk/herd"
-	if !isRepaired || strings.Contains(mutations, "stall-ignored") || r.setup.NoReplyTimeout {
-		return conn
-	}
-	return &zkreplies.Conn{
-		Conn: conn, Now: c.process.Clock().Now, Timeout: r.scenario.SessionTimeout,
-		OnOverdue: func() { r.recording.outcome.ReplyTimedOut = true },
-	}
 }
 
 // eventDelay is how long news of the connection take from the library to the locks. When a session is attached again,
@@ -189,6 +173,7 @@ func (h *hosts) Next() (server string, retryStart bool) {
 // whether it took a new request for one of these would be chance.
 type settledZooKeeper struct {
 	*zk.Conn
+	*replyTimeout
 	client *client
 	makers *sync.Map // see queue
 }

@@ -20,11 +20,14 @@ const (
 	eventXid    = -1
 )
 
+// Enabler is a simulated client. A lock cannot give it a dialer, and so asks it to use a Conn.
+type Enabler interface{ EnableReplyTimeout() }
+
 // Conn fails the first read of a frame that comes too long after the latest reply. It allows one reader at a time.
 type Conn struct {
 	net.Conn
 	Now       func() time.Time
-	Timeout   func() time.Duration // of the session
+	Timeout   func() time.Duration // of the session; with 0 no read fails
 	OnOverdue func()               // may be nil
 
 	head    []byte // of the current frame, as far as it was read: its length and its xid
@@ -35,7 +38,7 @@ type Conn struct {
 
 func (c *Conn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
-	if n > 0 && c.masked && c.Now().Sub(c.replied) > c.Timeout()*2/3 {
+	if n > 0 && c.masked && c.isOverdue() {
 		if c.OnOverdue != nil {
 			c.OnOverdue()
 		}
@@ -44,6 +47,11 @@ func (c *Conn) Read(p []byte) (int, error) {
 	}
 	c.follow(p[:n])
 	return n, err
+}
+
+func (c *Conn) isOverdue() bool {
+	timeout := c.Timeout()
+	return timeout > 0 && c.Now().Sub(c.replied) > timeout*2/3
 }
 
 // follow finds the heads of the frames. The connect response has its version, 0, in place of an xid.
