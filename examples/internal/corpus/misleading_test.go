@@ -24,6 +24,13 @@ var misleading = []row{
 		scenario: clients("lock, wait 2s, unlock", "wait 1200ms, try, work 100ms, unlock",
 			"wait 1200ms, try, work 100ms, unlock"),
 	},
+	// The promoted replica still has the value of the crashed c1, so c3 takes over a key and does not create one.
+	{
+		design: replicatedDatedValue, bug: "no-wait", defect: "overlap/lost/failover", was: "overlap/unknown/overlap",
+		blames: "datedLock.takeOver",
+		scenario: clients(holds("0s", "900ms"), holds("1200ms", "700ms"), holds("1500ms", "5ms")) + "replicas: 1\n" +
+			faults("crash c1 at 200ms", "slow redis>replica1 by 500ms for 1s at 1100ms", "fail over redis at 1400ms"),
+	},
 	// The set expires under c2 by the TTL that c1 gave it, so c2's release finds no permit.
 	{
 		design: scoredPermits, bug: "first-ttl", label: "release", defect: "overlap/expired/inherited",
@@ -190,6 +197,13 @@ var misleading = []row{
 		blames: "fairObject.wait.func1",
 		scenario: clients(holds("0s", "100ms"), "wait 20ms, try, unlock, "+holds("0s", "900ms"),
 			"wait 200ms, lock for 200ms, work 5ms, unlock"),
+	},
+	// c1 enters without having learned the name of its node, so no release can delete that node.
+	{
+		design: publishedQueue, bug: "timeout-succeeds", label: "orphan", defect: "stuck/leaked/lost-reply",
+		was: "stuck/leaked/release", blames: "fairObject.enqueue.func1",
+		scenario: clients(holds("100ms", "5ms"), holds("0s", "5ms")+", "+holds("500ms", "5ms")) + "until: 20s\n" +
+			faults("lose reply of c1>zookeeper on c1 before CREATE #1"),
 	},
 }
 

@@ -102,6 +102,23 @@ var datedValue = &design{name: "dated-value", lock: func(bug string) picklock.Lo
 	}}
 }}
 
+// replicatedDatedValue is datedValue with a grant that waits for a replica, except with "no-wait".
+var replicatedDatedValue = &design{name: "replicated-dated-value", lock: func(bug string) picklock.Lock {
+	return picklock.Lock{Replicated: true, New: func(m *picklock.Machine) (picklock.Mutex, error) {
+		l := &datedLock{stringLock: newStringLock(m, bug)}
+		l.free = l.removeValue
+		l.claim = func(ctx context.Context, token string) (bool, error) {
+			won, err := l.setOrTakeOver(ctx, token)
+			if !won || err != nil || bug == "no-wait" {
+				return won, err
+			}
+			copies, err := l.db.Do(ctx, "WAIT", 1, 100).Int()
+			return copies > 0, err
+		}
+		return l.mutex(), nil
+	}}
+}}
+
 type datedLock struct {
 	*stringLock
 
