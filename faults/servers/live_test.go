@@ -138,6 +138,40 @@ func TestServe(t *testing.T) {
 	}
 }
 
+func TestDroppedRequestIsResent(t *testing.T) {
+	s, err := NewRedis([]string{"client"}, redis.Options{}, func(faults.Fault, string) {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	go func() { _ = s.Serve(t.Context(), []net.Listener{listener}) }()
+	c, err := net.Dial("tcp", listener.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	replies := bufio.NewReader(c)
+	expect := func(request, want string) {
+		t.Helper()
+		fmt.Fprint(c, request)
+		got, err := replies.ReadString('\n')
+		if got != want {
+			t.Fatalf("%q: %q, %v, want %q", request, got, err, want)
+		}
+	}
+	expect("*4\r\n$6\r\nPSETEX\r\n$1\r\nk\r\n$3\r\n150\r\n$1\r\nv\r\n", "+OK\r\n")
+	armed, err := s.Inject("drop 100% of client>redis for 180ms")
+	if err != nil {
+		t.Fatal(err)
+	}
+	<-armed
+	// No request arrives before the loss has ended, and by then the key has expired.
+	expect("*2\r\n$6\r\nEXISTS\r\n$1\r\nk\r\n", ":0\r\n")
+}
+
 // TestRelay has a Redis behind another server, which loses the reply to one request of several that were sent at once.
 func TestRelay(t *testing.T) {
 	serve := func(s *Server, err error) (address string) {
