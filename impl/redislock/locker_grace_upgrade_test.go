@@ -53,7 +53,12 @@ func previousRelease(t *testing.T, servers *realserver.Sentinel, program string)
 func TestGraceInARollingUpgrade(t *testing.T) {
 	long.ForRelease(t)
 	t.Parallel()
-	program := released.Build(t, "7f16eeb2", "testdata/previousgrace/main.go")
+	for _, commit := range []string{"7f16eeb2", "3066aaff"} {
+		t.Run(commit, func(t *testing.T) { shareALedger(t, released.Build(t, commit, "testdata/previousgrace/main.go")) })
+	}
+}
+
+func shareALedger(t *testing.T, program string) {
 	for first, name := range []string{"old first", "new first"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
