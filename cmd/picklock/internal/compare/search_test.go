@@ -9,6 +9,9 @@ import (
 	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
+// columnWithoutDraws has only forms with their own programs, in which each seed draws the times.
+const columnWithoutDraws = "reentry"
+
 // TestDeepSearch justifies the few draws of the default table.
 func TestDeepSearch(t *testing.T) {
 	long.ForRelease(t)
@@ -16,7 +19,7 @@ func TestDeepSearch(t *testing.T) {
 	for _, lock := range defaultLocks() {
 		t.Run(lock.String(), func(t *testing.T) {
 			good := slices.DeleteFunc(columnsOfLock(lock.String()), func(column string) bool {
-				return !cellOf(t, lock.String(), column).survived()
+				return column == columnWithoutDraws || !cellOf(t, lock.String(), column).survived()
 			})
 			if len(good) == 0 {
 				t.Skip("it has no good cell")
@@ -29,6 +32,30 @@ func TestDeepSearch(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestFurtherSeedsOfTheColumnWithoutDraws(t *testing.T) {
+	long.ForRelease(t)
+	const seeds, leastRuns = 200, 500
+	searchedCells := 0
+	for _, lock := range defaultLocks() {
+		name := lock.String()
+		if !slices.Contains(columnsOfLock(name), columnWithoutDraws) {
+			continue
+		}
+		c := cellOf(t, name, columnWithoutDraws)
+		if !c.survived() {
+			continue
+		}
+		searchedCells++
+		deep := filled(t, seeds, []string{name}, columnWithoutDraws).rows[0].cells[0]
+		if !slices.Equal(deep.results(), c.results()) || deep.runs < leastRuns {
+			t.Errorf("%s is %v, but %v after %d runs", name, namesOf(c.results()), namesOf(deep.results()), deep.runs)
+		}
+	}
+	if searchedCells == 0 {
+		t.Error("the column has no good cell")
 	}
 }
 
