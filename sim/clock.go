@@ -143,6 +143,13 @@ func (n *Node) SetClockJitter(d time.Duration) {
 	n.bendClock(fmt.Sprintf("wall clock jitter set to %v", d), func(c *bentClock) { c.jitter = int64(d) })
 }
 
+// ClockJitter is what SetClockJitter has set.
+func (n *Node) ClockJitter() time.Duration {
+	n.world.mutex.Lock()
+	defer n.world.mutex.Unlock()
+	return time.Duration(n.clock.jitter)
+}
+
 // SetClockUnit makes a machine's wall clock count another unit since 1970 where milliseconds are expected, as a program
 // does that takes seconds for them: with a unit of 1 s it shows a time in January 1970, and goes a thousand times too
 // slow. The unit is a millisecond, which is right, to an hour; timers do not notice.
@@ -158,6 +165,10 @@ func (n *Node) SetClockUnit(unit time.Duration) {
 func (n *Node) bendClock(what string, bend func(*bentClock)) {
 	w := n.world
 	w.wakeRoutines()
+	if changed := w.config.OnClockChange; changed != nil {
+		changed(n)
+		defer changed(n)
+	}
 	w.mutex.Lock()
 	n.clock.settle(w.now.Load())
 	bend(&n.clock)

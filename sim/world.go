@@ -31,6 +31,8 @@ type Config struct {
 	Taps []Tap
 	// OnDial, if set, is told of each attempt of a client to connect. A Tap sees none.
 	OnDial func(client *Node)
+	// OnClockChange, if set, is called just before and just after each change of a machine's clock.
+	OnClockChange func(*Node)
 	// Tick is the resolution of all machine clocks; 0 = nanoseconds. The runtime's own clock is not affected.
 	Tick time.Duration
 	// Scheduler decides when messages arrive; nil = each takes the latency that is drawn for it.

@@ -44,6 +44,10 @@ type Header struct {
 	Loop *Loop `json:"loop,omitzero"`
 	// Checks is nil unless a run of picklock recorded the history.
 	Checks *Checks `json:"checks,omitzero"`
+	// Clocks are those that judge leases. A run records them if it has a clock fault or a coarse tick.
+	Clocks []Clock `json:"clocks,omitempty"`
+	// Resends are those after the heal, if packet loss outlasts it; see AllowPacketLoss.
+	Resends Resends `json:"resends,omitempty"`
 	// Parameters are the values that were drawn for the run, in the order of drawing.
 	Parameters []Parameter `json:"parameters,omitempty"`
 	// Conditions are those that the run was under. A shrunk run keeps the ones that its violation needs.

@@ -9,11 +9,11 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
-const (
-	// A lease may end early by one part in so many, through drift, rounding or a margin.
-	leaseMargin = 20
-	never       = time.Duration(math.MaxInt64)
-)
+const never = time.Duration(math.MaxInt64)
+
+// margin is by how much a lease may end early. Servers round both its ends to milliseconds, and locks such as Redlock
+// allow 1 % for drift. A lease of a few milliseconds would be all margin, so the margin is at most 5 %.
+func margin(lease time.Duration) time.Duration { return min(lease/100+2*time.Millisecond, lease/20) }
 
 // Expiry is the earliest time at which a server can have ended a hold by its own rules. A lost key is no expiry.
 type Expiry struct {
@@ -23,15 +23,15 @@ type Expiry struct {
 	Time  time.Duration
 	Never bool
 	// OfSession says that the hold ends with a ZooKeeper session. Otherwise it ends with its lease, which Renewed says
-	// was renewed, and ClockStepped that a forward step of the server's clock shortened it.
-	OfSession, Renewed, ClockStepped bool
+	// was renewed, and ByWrongClock that it passed sooner or later than on a clock that runs right.
+	OfSession, Renewed, ByWrongClock bool
 }
 
 // serverEvents are those that decide when a hold can expire.
 type serverEvents struct {
 	// requests are those that the servers executed, by the client's machine.
-	requests   map[string][]*history.Event
-	clockSteps []*history.Event
+	requests map[string][]*history.Event
+	clocks   []history.Clock
 	// servers names the independent servers. A single one has the name "".
 	servers []string
 	// ephemeral says that the lock's holds end with their sessions, and have no lease of their own.
@@ -46,13 +46,10 @@ type grantTime struct {
 }
 
 func readServerEvents(h *history.History) *serverEvents {
-	s := &serverEvents{requests: map[string][]*history.Event{}, known: map[grantTime]Expiry{}}
+	s := &serverEvents{requests: map[string][]*history.Event{}, clocks: h.Header.Clocks, known: map[grantTime]Expiry{}}
 	hasSessions, changesNodes := false, false
 	for i := range h.Events {
 		e := withDecodedEffect(h, &h.Events[i])
-		if e.F == history.LeaseClock && e.Fault != nil && e.Fault.Kind == history.FaultClockStep {
-			s.clockSteps = append(s.clockSteps, e)
-		}
 		if e.F != history.Request {
 			continue
 		}
@@ -132,31 +129,60 @@ func (s *serverEvents) leaseExpiry(h *hold, granted, lease time.Duration) Expiry
 	return all[max(len(all)-majority, 0)]
 }
 
-// leaseExpiryOn follows a lease on one server. Say c1 is granted 10 s at 1 s, and renews them at 4 s. Its lease then
-// ends at 14 s, or at 11 s if the server's clock is stepped forward by 3 s after the renewal. A renewal that comes
-// after the end has no effect.
+// leaseExpiryOn is the earliest expiry by a clock that can judge the leases of a server, or of any server for "".
 func (s *serverEvents) leaseExpiryOn(server string, h *hold, granted, lease time.Duration) Expiry {
-	guaranteed := lease - lease/leaseMargin
-	x := Expiry{Node: h.grant.Node, Time: granted + guaranteed}
-	events := slices.Concat(s.requests[h.grant.Node], s.clockSteps)
-	slices.SortFunc(events, func(a, b *history.Event) int { return cmp.Compare(a.Index, b.Index) })
-	for _, e := range events {
-		switch {
-		case e.Time <= granted: // the step that has ended the previous hold does not end this one too
-		case e.Time > x.Time:
-			return x
-		case e.F == history.LeaseClock:
-			ofAnotherServer := server != "" && e.Node != server && slices.Contains(s.servers, e.Node)
-			if !ofAnotherServer {
-				x.Time, x.ClockStepped = max(e.Time, x.Time-e.Wait), true
-			}
-		case e.Server == server && e.Time <= h.end.time:
-			if until := min(renewedUntil(e), e.Time+guaranteed); until > x.Time {
-				x.Time, x.Renewed, x.ClockStepped = until, e.Index > h.grant.Index, false
-			}
+	var all []Expiry
+	for i := range s.clocks {
+		if clock := &s.clocks[i]; server == "" || clock.Server == "" || clock.Server == server {
+			all = append(all, s.leaseExpiryBy(clock, server, h, granted, lease))
 		}
 	}
+	if all == nil {
+		return s.leaseExpiryBy(&history.Clock{}, server, h, granted, lease)
+	}
+	return slices.MinFunc(all, func(a, b Expiry) int { return cmp.Compare(a.Time, b.Time) })
+}
+
+// leaseExpiryBy follows a lease on one clock. Say c1 is granted 10 s at 1 s, and renews them at 4 s. Its lease then
+// ends at 14 s, or at 11 s if the clock jumps ahead by 3 s after the renewal. A renewal that comes after the end has no
+// effect.
+func (s *serverEvents) leaseExpiryBy(clock *history.Clock, server string, h *hold, granted, lease time.Duration) Expiry {
+	guaranteed := lease - margin(lease)
+	x := Expiry{Node: h.grant.Node, Time: clock.Passes(granted, guaranteed)}
+	// If the clock is set back during the acquire, a lease that begins later ends sooner.
+	for _, reading := range clock.Readings {
+		if reading.Time > granted && reading.Time <= h.grant.Time {
+			x.Time = min(x.Time, clock.Passes(reading.Time, guaranteed))
+		}
+	}
+	onRightClock := granted + guaranteed
+	for _, e := range s.requests[h.grant.Node] {
+		if e.Time > min(x.Time, h.end.time) {
+			break
+		} else if e.Time <= granted || e.Server != server || renewedUntil(e) == 0 {
+			continue
+		}
+		ttl := min(clock.Span(e.Time, renewedUntil(e)-e.Time), guaranteed)
+		if e.Time+ttl > onRightClock {
+			onRightClock = e.Time + ttl
+			x.Time, x.Renewed = clock.Passes(e.Time, ttl), e.Index > h.grant.Index
+		}
+	}
+	x.ByWrongClock = (x.Time - onRightClock).Abs() > margin(lease)
 	return x
+}
+
+// lacksReadings reports whether a fault has changed the clock of a server, and the history does not say how. Releases
+// up to 006e92f2 took no readings.
+func (r *Report) lacksReadings() bool {
+	isClient := func(machine string) bool {
+		return slices.ContainsFunc(r.calls.clients, func(c *client) bool { return c.call != nil && c.call.Node == machine })
+	}
+	changesServerClock := func(e history.Event) bool {
+		return e.F == history.FaultApplied && e.Fault != nil && e.Fault.Kind.SetsClock() && !isClient(e.Node)
+	}
+	return r.history.Header.Clocks == nil && slices.ContainsFunc(r.history.Events, changesServerClock) &&
+		!readServerEvents(r.history).ephemeral
 }
 
 // renewedUntil is the end of the longest TTL that a request has set on an existing lock key, or 0.

@@ -31,9 +31,21 @@ func (s *script) prolong(at time.Duration, p int, ttl time.Duration, servers ...
 	return s
 }
 
+// step has the clock of a server jump. The name "redis" stands for the only one.
 func (s *script) step(at, by time.Duration, server string) *script {
-	e := history.Event{Node: server, Wait: by, Fault: &history.Fault{Kind: history.FaultClockStep}}
-	return s.add(at, history.ProcessFault, history.Info, history.LeaseClock, e)
+	return s.clock(server, reading(at, at), reading(at, at+by))
+}
+
+func (s *script) clock(server string, readings ...history.Reading) *script {
+	if server == "redis" {
+		server = ""
+	}
+	s.Header.Clocks = append(s.Header.Clocks, history.Clock{Server: server, Readings: readings})
+	return s
+}
+
+func reading(at, shows time.Duration) history.Reading {
+	return history.Reading{Time: at, Shows: time.Unix(0, 0).Add(shows)}
 }
 
 func (s *script) enqueue(at time.Duration, p int, session int64) *script {
@@ -53,7 +65,7 @@ func TestExpiries(t *testing.T) {
 	}
 	lease := func(at time.Duration) Expiry { return Expiry{Node: "c1", Time: at} }
 	renewed := func(at time.Duration) Expiry { return Expiry{Node: "c1", Time: at, Renewed: true} }
-	stepped := func(at time.Duration) Expiry { return Expiry{Node: "c1", Time: at, ClockStepped: true} }
+	stepped := func(at time.Duration) Expiry { return Expiry{Node: "c1", Time: at, ByWrongClock: true} }
 	session := func(at time.Duration) Expiry {
 		return Expiry{Node: "c1", Time: at, OfSession: true, Never: at == never}
 	}
@@ -86,6 +98,20 @@ func TestExpiries(t *testing.T) {
 			lease(105),
 		},
 
+		{"a fast clock", held().clock("", reading(0, 0), reading(1000, 5000)).lock(30, 2), true, stepped(29)},
+		{"within a fast lease", held().clock("", reading(0, 0), reading(1000, 5000)).lock(28, 2), false, stepped(29)},
+		{"a slow clock", held().clock("", reading(0, 0), reading(1000, 500)).lock(150, 2), false, stepped(200)},
+		{"a step back", held().step(20, -300, "redis").lock(200, 2), false, stepped(405)},
+		{
+			"a renewal after a step back", held().step(20, -300, "redis").prolong(30, 1, 100, one).lock(200, 2), true,
+			renewed(125),
+		},
+		{
+			"a step back during the acquire", leased().ask(1, 1).step(5, -300, "redis").granted(10, 1).lock(110, 2), true,
+			lease(100),
+		},
+		{"jitter", held().clock("", history.Reading{Error: 20}).lock(70, 2), true, stepped(65)},
+
 		{"renewed on a majority", onThree("a", "b", "c").prolong(60, 1, 100, "a", "c").lock(140, 2), false, renewed(155)},
 		{"renewed on a minority", onThree("a", "b", "c").prolong(60, 1, 100, "a").lock(140, 2), true, lease(105)},
 		{"a step on one of three", onThree("a", "b", "c").step(20, 300, "a").lock(21, 2), false, lease(105)},
@@ -116,6 +142,18 @@ func TestExpiries(t *testing.T) {
 		got, found := report.ExpiryIn(*overlap)
 		if !verdict.Checked || (verdict.Violation == nil) != test.linearizable || !found || got != test.want {
 			t.Errorf("%s: %+v after the expiry %#v, want %#v", test.name, verdict, got, test.want)
+		}
+	}
+}
+
+func TestWrongClockWithoutReadingsGetsNoVerdict(t *testing.T) {
+	for machine, checked := range map[string]bool{"redis": false, "c1": true} {
+		fault := history.Event{Node: machine, Fault: &history.Fault{Kind: history.FaultClockDrift}}
+		s := leased().add(1, history.ProcessFault, history.Info, history.FaultApplied, fault).lock(10, 1).lock(20, 2)
+		s.Events[1].Node = "c1"
+		report := Check(&s.History)
+		if got := report.Linearizability(); got.Checked != checked {
+			t.Errorf("a drift of %s: %+v", machine, got)
 		}
 	}
 }

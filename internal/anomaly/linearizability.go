@@ -13,8 +13,8 @@ import (
 // Linearizability is the second verdict on a history with an overlap. Mutual exclusion asks whether two clients relied
 // on the lock at once. This asks whether one sequential lock, whose holds can expire, can have given their grants.
 type Linearizability struct {
-	// Checked is false without an overlap or a lease, for semaphores, readers and several keys, and if the search was
-	// too large.
+	// Checked is false without an overlap or a lease, for semaphores, readers and several keys, without the readings of
+	// a wrong clock, and if the search was too large.
 	Checked bool
 	// Violation is the overlap of the first grant that such a lock cannot have given. It is nil if there is none.
 	Violation *Anomaly
@@ -36,6 +36,9 @@ func (r *Report) Linearizability() Linearizability {
 func (r *Report) illegalGrants() (holds []*hold, checked bool) {
 	isShared := func(h *hold) bool { return h.call.Read || h.call.Keys != "" }
 	if !r.has(Overlap) || r.history.Header.Lease <= 0 || r.permits > 1 || slices.ContainsFunc(r.calls.holds, isShared) {
+		return nil, false
+	}
+	if r.lacksReadings() {
 		return nil, false
 	}
 	return r.boundedSearch(withoutRevived(r.calls.holds))

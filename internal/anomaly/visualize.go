@@ -68,8 +68,8 @@ func (x Expiry) String() string {
 		lease = x.Node + "'s renewed lease"
 	}
 	text := fmt.Sprintf("%s could expire from %.3f s on", lease, x.Time.Seconds())
-	if x.ClockStepped {
-		text += ", since the server's clock was stepped"
+	if x.ByWrongClock {
+		text += ", by the server's wrong clock"
 	}
 	return text
 }

@@ -51,6 +51,8 @@ type run struct {
 	settling   settling
 	pacing     pacing
 
+	leaseClocks leaseClocks
+
 	blockedLoops evidence.Periods // written by one step of a guest at a time
 
 	progress progress
@@ -117,6 +119,7 @@ func (r *run) execute(t *testing.T) *recording {
 		CoalesceReads: r.scenario.Reads == scenarios.CoalescedReads, IgnoreBlocked: r.turn != nil,
 		LinuxTCP: r.scenario.AsDeployed, BackOff: r.scenario.RealTiming, SkipIdleRounds: !r.setup.AllIdleRounds,
 		LongestPoll: max(r.scenario.Lease, time.Second), OnDial: r.followRedials, ResendJitter: r.scenario.ResendJitter,
+		OnClockChange: r.readClock,
 	}
 	if r.explore(&config); r.schedule != nil {
 		config.Scheduler = r.schedule
@@ -256,6 +259,7 @@ func (r *run) endWorkload() {
 	for _, e := range r.recorder.allowances {
 		r.recorder.add(e)
 	}
+	r.recordLeaseClocks()
 	r.recorder.phase(history.WorkloadEnd)
 	r.recording.outcome.End = r.world.Now()
 }
@@ -288,6 +292,7 @@ func (r *run) build() {
 		}
 	}
 	r.setClocks()
+	r.followLeaseClocks()
 	r.steps.follow(r)
 	// Only now, since a client library may dial at once, from a goroutine of its own: the world must have all machines.
 	for i, node := range nodes {

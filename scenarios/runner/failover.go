@@ -46,6 +46,7 @@ func (r *redises) failOver(server string, fault *faults.Fault) bool {
 		delete(r.leaving, i)
 		ahead := to.Node().Wall().Sub(group.Primary().Node().Wall())
 		r.run.recorder.allow(history.AllowSetBack, -ahead)
+		r.run.promoteClock(group.Primary().Node(), to.Node())
 		r.watcher.promoting(i, ahead, unheard > 0)
 		r.run.observer.FailOver(server, group.Primary().Node().Name(), to.Node().Name())
 		if slices.Contains(r.run.scenario.Conditions, plan.ReplicaPartition) {

@@ -82,7 +82,7 @@ var (
 var (
 	ServerLosesHold    = Flaw{"the server loses a holder's key or node", true}
 	ReplicaLacksHold   = Flaw{"a promoted replica does not have the holder's key or its renewal", true}
-	ServerClockSteps   = Flaw{"a forward step of the server's clock ends a lease early", true}
+	ServerClockSteps   = Flaw{"the server's clock jumps or runs fast, and ends a lease early", true}
 	ServerEndsSession  = Flaw{"the server expires a session before its timeout", true}
 	ServerListsOldNode = Flaw{"a lagging server still shows the node of an expired session", true}
 	ServerLosesTokens  = Flaw{"the server loses the counter of the fencing tokens", true}

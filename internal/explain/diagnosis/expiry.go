@@ -99,11 +99,17 @@ func (r *run) computedAt(v *ledger.Version) (instant time.Duration, found bool) 
 		return 0, false
 	}
 	call := r.Invocation(v.Writer.Op)
+	readings := []time.Time{call.Clock}
+	for i := range r.History.Header.Clocks { // the lock may have asked a server for the time
+		readings = append(readings, r.History.Header.Clocks[i].At(call.Time).Shows)
+	}
 	for _, digits := range unixMilliseconds.FindAllString(v.Value.Data, -1) {
 		deadline, _ := strconv.ParseInt(digits, 10, 64) // 13 digits always fit
-		instant = call.Time + time.UnixMilli(deadline).Sub(call.Clock) - r.History.Header.Lease
-		if instant >= call.Time-time.Millisecond && instant <= v.Writer.Time {
-			return instant, true
+		for _, reading := range readings {
+			instant = call.Time + time.UnixMilli(deadline).Sub(reading) - r.History.Header.Lease
+			if instant >= call.Time-time.Millisecond && instant <= v.Writer.Time {
+				return instant, true
+			}
 		}
 	}
 	return 0, false
@@ -118,7 +124,7 @@ func (o overlap) expiredLease() *Diagnosis {
 	holder, lease := o.breach.Holder, o.History.Header.Lease
 	grant := o.Result(holder.Op)
 	if !o.isLeaseOver(p.began, p.ended) {
-		return cmp.Or(o.steppedClock(p), o.skewedClients())
+		return cmp.Or(o.wrongServerClock(p), o.skewedClients())
 	}
 	isInformed := grant.Deadline != 0 || grant.Notifies
 	switch {

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/tolerance"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
@@ -57,14 +56,34 @@ func (o overlap) unreplicatedRenewal() *Diagnosis {
 	return nil
 }
 
-// steppedClock finds a step of the server's clock that is as large as what was left of a lease.
-func (o overlap) steppedClock(p *passing) *Diagnosis {
-	holder := o.Machine(o.breach.Holder.Process)
-	step := o.earlyEnd(history.FaultClockStep, holder, p.began-time.Millisecond, o.at)
-	if step == nil || p.ended+step.By < p.began+p.length-tolerance.Clock(p.length) ||
-		step.Time > p.ended && !o.ClockSuspected {
-		return nil
+// passedOnServerClock returns when a lease that began at a time can have been over on a clock that judges it.
+func (r *run) passedOnServerClock(began time.Duration) time.Duration {
+	lease, clocks := r.History.Header.Lease, r.History.Header.Clocks
+	span := lease - tolerance.Clock(lease)
+	var ends []time.Duration
+	for i := range clocks {
+		ends = append(ends, clocks[i].Passes(began, span))
 	}
-	return found(ServerClockSteps, "%s's lease of %s began at %s, the clock jumped by %s at %s, and the lease was gone "+
-		"at %s", holder, quantity.Length(p.length), p.began, quantity.Length(step.By), step.Time, p.ended)
+	if ends == nil {
+		return began + span
+	}
+	return slices.Min(ends)
+}
+
+// wrongServerClock finds a lease that had passed on the server's clock, though not in simulated time. If that holds
+// only for a timestamp which the lock took before it wrote, the lock is to blame.
+func (o overlap) wrongServerClock(p *passing) *Diagnosis {
+	holder, lease, ended := o.Machine(o.breach.Holder.Process), o.History.Header.Lease, p.ended
+	if o.ClockSuspected {
+		ended = max(ended, o.at)
+	}
+	switch passed := o.passedOnServerClock(p.write.Time); {
+	case passed <= ended && !o.isLeaseOver(p.write.Time, passed+time.Millisecond):
+		return found(ServerClockSteps, "%s's lease of %s began at %s, had passed on the server's clock by %s, and was gone "+
+			"at %s", holder, quantity.Length(lease), p.write.Time, passed, p.ended)
+	case o.passedOnServerClock(p.began) <= p.ended:
+		return found(OldTimestamp, "at %s %s stored a lease that had begun at %s by the server's clock, and a rival took "+
+			"it over at %s", p.write.Time, holder, p.began, p.ended).blaming(o.Source(p.write))
+	}
+	return nil
 }
