@@ -165,6 +165,18 @@ func TestCorrectedActivities(t *testing.T) {
 	}
 }
 
+// TestTimestampGates runs gates that passed with 006e92f2, in which only compare corrected the cause of an overlap.
+func TestTimestampGates(t *testing.T) {
+	directory, command := unpack(t, "006e92f2")
+	python := installRedisPy(t, directory)
+	for _, lock := range []string{"Lock", "Timestamp"} {
+		t.Run(lock, func(t *testing.T) {
+			arguments := append(gateOf("locks.py", python), "--impl", "python/"+lock, "--baseline", lock+".yaml")
+			run(t, directory, command, arguments...)
+		})
+	}
+}
+
 // gateOf is the arguments that run the default suite on a file in Python or Node.
 func gateOf(file, python string) []string {
 	arguments := []string{"run", "--shrink-budget", "0s", "--in", file}
