@@ -17,7 +17,7 @@ func (tl *Timeline) blockedWaits(log *lockLog, waits []wait, m *aftermath, f *fi
 			continue
 		}
 		from, to, holders := tl.longestAdmitted(log, waits, w)
-		if to-from <= m.bound || len(holders) == 0 {
+		if !m.exceeds(from, to) || len(holders) == 0 {
 			continue
 		}
 		o := &tl.operations[w.operation]

@@ -14,8 +14,8 @@ func (tl *Timeline) UndeclaredRefusals() (refusals []Violation) {
 	}
 	for _, log := range tl.locks {
 		all, unexplained := findings{tl: tl, cap: 1}, findings{tl: tl, cap: 1}
-		tl.judgeErrors(log, tl.timedOut, &all)
-		tl.judgeErrors(log, tl.gaveUpWaiting, &unexplained)
+		tl.judgeErrors(log, tl.timedOut, 0, &all)
+		tl.judgeErrors(log, tl.gaveUpWaiting, 0, &unexplained)
 		if len(unexplained.violations) == 0 {
 			refusals = append(refusals, all.violations...)
 		}

@@ -159,7 +159,7 @@ func (tl *Timeline) judgeWorkResumes(options Options, f *findings) Verdict {
 	switch tl.deadlocks(f); {
 	case len(tl.works()) == 0 && !tl.knownToWork():
 		return unknown(noWork)
-	case tl.healed == none || options.LivenessBound == 0:
+	case tl.live == none || options.LivenessBound == 0:
 		return unknown("the history has no heal, or no bound was given")
 	}
 	resumed := false
@@ -175,9 +175,9 @@ func (tl *Timeline) judgeWorkResumes(options Options, f *findings) Verdict {
 // resumes is that for one input, and reports whether work on it began after the heal.
 func (tl *Timeline) resumes(input uint64, bound time.Duration, f *findings) (resumed bool) {
 	works, calls := tl.worksOn(input), tl.callsOn(input)
-	from := tl.healed // of the present time without work
+	from := tl.live // of the present time without work
 	idle := func(to int) {
-		due := tl.furtherLeasesEnd(from) + bound
+		due := tl.Header.Resends.Due(tl.furtherLeasesEnd(from), bound)
 		if from > to || tl.timeAt(to) <= due {
 			return
 		}
@@ -187,13 +187,13 @@ func (tl *Timeline) resumes(input uint64, bound time.Duration, f *findings) (res
 			for _, c := range wanting {
 				events, clients = append(events, c.Begin), append(clients, tl.caller(c))
 			}
-			f.add(v, events, clients, "nobody did the work %s, although %s called the job and no fault was left",
-				quantity.Span(v.From, v.To), quantity.List(tl.names(clients)))
+			f.add(v, events, clients, "nobody did the work %s, although %s called the job and no fault was left%s",
+				quantity.Span(v.From, v.To), quantity.List(tl.names(clients)), tl.butForLoss())
 		}
 	}
 	for _, w := range works {
 		idle(w.start.position)
-		from, resumed = max(from, tl.firstAt(w.end)), resumed || w.start.position > tl.healed
+		from, resumed = max(from, tl.firstAt(w.end)), resumed || w.start.position > tl.live
 	}
 	idle(len(tl.Events))
 	return resumed

@@ -15,6 +15,32 @@ import (
 type aftermath struct {
 	from, to instant
 	bound    time.Duration
+	resends  history.Resends
+}
+
+// exceeds reports whether the bound passes between two times.
+func (m *aftermath) exceeds(from, to time.Duration) bool { return to > m.resends.Due(from, m.bound) }
+
+// exceededIn reports whether the bound passes while clients wait in a gap.
+func (m *aftermath) exceededIn(g *gap) bool {
+	unwanted := g.to.time - g.from.time - g.waited
+	return g.to.time > m.resends.Due(g.from.time, m.bound+unwanted)
+}
+
+// isShort reports whether the aftermath is too short to show anything by itself.
+func (m *aftermath) isShort() bool { return !m.exceeds(m.from.time, m.to.time) }
+
+// hidden says that packet loss has kept the bound from passing for a client that still waited at the end.
+func (m *aftermath) hidden() Verdict {
+	return unknown("a client still waited at the end, and packets were resent for too much of the bound of %s", m.bound)
+}
+
+// butForLoss qualifies a sentence that says that the faults are over.
+func (tl *Timeline) butForLoss() string {
+	if tl.healed == none {
+		return ", apart from packet loss"
+	}
+	return ""
 }
 
 // length is how long the aftermath is.
@@ -22,6 +48,9 @@ func (m *aftermath) length() time.Duration { return max(m.to.time-m.from.time, 0
 
 // short says that the aftermath is too short to show anything by itself.
 func (m *aftermath) short() Verdict {
+	if m.length() > m.bound {
+		return unknown("packets were resent for so long after the heal that the bound of %s never passed", m.bound)
+	}
 	return unknown("the workload went on for %s after the heal, which is not longer than the bound of %s", m.length(),
 		m.bound)
 }
@@ -36,10 +65,10 @@ func (tl *Timeline) aftermath(options Options) (m aftermath, otherwise Verdict, 
 	if options.LivenessBound <= 0 {
 		return m, unknown("no bound was given for how long a lock may stay without a holder"), false
 	}
-	if tl.healed == none {
+	if tl.live == none {
 		return m, unknown("the faults were never healed"), false
 	}
-	m = aftermath{bound: options.LivenessBound, from: tl.instantOf(tl.healed)}
+	m = aftermath{bound: options.LivenessBound, from: tl.instantOf(tl.live), resends: tl.Header.Resends}
 	m.to = instant{tl.Events[len(tl.Events)-1].Time, len(tl.Events)}
 	if tl.end != none {
 		m.to = tl.instantOf(tl.end)
@@ -119,7 +148,7 @@ func (tl *Timeline) judgeStarvation(options Options, f *findings) Verdict {
 			w := &waiting[i]
 			o, took := &tl.operations[w.operation], w.end.time-w.start.time
 			longest = max(longest, took)
-			if took <= m.bound || !w.cutOff && o.timed {
+			if !m.exceeds(w.start.time, w.end.time) || !w.cutOff && o.timed {
 				continue
 			}
 			if starts == nil {
@@ -146,7 +175,7 @@ func (tl *Timeline) judgeStarvation(options Options, f *findings) Verdict {
 	switch {
 	case waits == 0:
 		return m.quiet()
-	case m.length() <= m.bound:
+	case m.isShort():
 		return m.short()
 	}
 	return holds("the longest of %s after the heal took %s", quantity.Plural(waits, "wait"), longest)
@@ -163,7 +192,7 @@ func (tl *Timeline) judgeWakeUps(options Options, f *findings) Verdict {
 	if !ok {
 		return otherwise
 	}
-	waits, entered, cutOff, longest := 0, 0, 0, time.Duration(0)
+	waits, entered, cutOff, longest, hidden := 0, 0, 0, time.Duration(0), false
 	for _, log := range tl.locks {
 		waiting := tl.waitsFor(log, m.from, m.to)
 		waits += len(waiting)
@@ -180,9 +209,10 @@ func (tl *Timeline) judgeWakeUps(options Options, f *findings) Verdict {
 		for _, g := range gaps(log, waiting, &m) {
 			if g.waited > min(longest, m.bound) && !tl.blocked(log, waiting, &g) {
 				longest = max(longest, g.waited)
-				if g.waited > m.bound {
+				if m.exceededIn(&g) {
 					tl.stuck(log, waiting, &g, f)
 				}
+				hidden = hidden || g.waited > m.bound && g.to == m.to
 			}
 		}
 	}
@@ -191,8 +221,10 @@ func (tl *Timeline) judgeWakeUps(options Options, f *findings) Verdict {
 	}
 	// A run that is shorter than the bound shows something only when it ran dry: nobody waits any more, and not because
 	// everybody gave up.
-	if m.length() <= m.bound && (entered == 0 || cutOff > 0) {
+	if m.isShort() && (entered == 0 || cutOff > 0) {
 		return m.short()
+	} else if hidden {
+		return m.hidden()
 	}
 	return holds("after the heal at %s no free lock that was waited for stayed without a holder for longer than %s",
 		m.from.time, longest)

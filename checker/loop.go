@@ -150,22 +150,22 @@ func (tl *Timeline) judgeDuties(options Options, f *findings) Verdict {
 	switch {
 	case len(duties) == 0 && !tl.knownToWork():
 		return unknown(noDuty)
-	case tl.healed == none || options.LivenessBound == 0:
+	case tl.live == none || options.LivenessBound == 0:
 		return unknown("the history has no heal, or no bound was given")
 	case len(loops) == 0:
 		return unknown("faults ended all loops")
 	}
-	from, last, periods := max(tl.Events[tl.healed].Time, tl.timeAt(loops[0].Begin)), none, 0
+	from, last, periods := max(tl.Events[tl.live].Time, tl.timeAt(loops[0].Begin)), none, 0
 	for _, d := range append(duties, duty{none, none, tl.timeAt(len(tl.Events))}) {
-		if d.time-from > options.LivenessBound {
+		if d.time > tl.Header.Resends.Due(from, options.LivenessBound) {
 			var clients []int
 			for _, c := range loops {
 				clients = append(clients, tl.caller(c))
 			}
 			v := Violation{Kind: KindNoDuty, Key: tl.Header.Lock, From: from, To: d.time}
 			f.add(v, []int{last}, clients[max(len(clients)-3, 0):],
-				"nobody did the duty %s, when no fault was left; it must be done within %s", quantity.Span(v.From, v.To),
-				options.LivenessBound)
+				"nobody did the duty %s, when no fault was left%s; it must be done within %s", quantity.Span(v.From, v.To),
+				tl.butForLoss(), options.LivenessBound)
 		}
 		if d.time > from && d.client != none {
 			from, periods = d.time, periods+1

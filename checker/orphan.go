@@ -24,12 +24,12 @@ func (tl *Timeline) judgeOrphans(options Options, f *findings) Verdict {
 		waiting := tl.waitsFor(log, m.from, m.to)
 		blocked := false
 		for _, g := range gaps(log, waiting, &m) {
-			if g.waited > m.bound && tl.blocked(log, waiting, &g) {
+			if m.exceededIn(&g) && tl.blocked(log, waiting, &g) {
 				blocked = true
 				tl.stuck(log, waiting, &g, f)
 			}
 		}
-		tl.judgeRemains(log, m.to, m.bound, f)
+		tl.judgeRemains(log, &m, f)
 		if !blocked {
 			tl.judgeIdle(log, &m, f)
 		}
@@ -42,7 +42,7 @@ func (tl *Timeline) judgeOrphans(options Options, f *findings) Verdict {
 	switch {
 	case !told:
 		return unknown("the history has no server events, so leaked keys are unknown")
-	case m.length() <= m.bound:
+	case m.isShort():
 		return m.short()
 	case records == 0:
 		return holds("no key or node was leaked")
@@ -115,7 +115,7 @@ func idleIn(uses []use, from, to instant, m *aftermath) (since instant, idle boo
 	since = from
 	for i := range uses {
 		u := &uses[i]
-		if u.from.time-since.time > m.bound || !u.from.before(to) {
+		if m.exceeds(since.time, u.from.time) || !u.from.before(to) {
 			break
 		}
 		since = later(since, u.to)
@@ -127,19 +127,19 @@ func idleIn(uses []use, from, to instant, m *aftermath) (since instant, idle boo
 			break
 		}
 	}
-	return since, end.time-since.time > m.bound
+	return since, m.exceeds(since.time, end.time)
 }
 
 // judgeRemains finds a record that is still there at the end although its own deadline passed longer than the bound
 // ago: nobody will remove it unless somebody happens to ask for that lock again. A record without a deadline is
 // somebody's until its owner's process has died.
-func (tl *Timeline) judgeRemains(log *lockLog, to instant, bound time.Duration, f *findings) {
+func (tl *Timeline) judgeRemains(log *lockLog, m *aftermath, f *findings) {
 	if len(log.facts) == 0 {
 		return
 	}
 	i := log.facts[len(log.facts)-1]
-	e := &tl.Events[i]
-	if deadline := leaseOver(e); e.F == history.RecordSet && deadline != 0 && to.time-deadline > bound {
+	e, to := &tl.Events[i], m.to
+	if deadline := leaseOver(e); e.F == history.RecordSet && deadline != 0 && m.exceeds(deadline, to.time) {
 		f.add(Violation{Kind: KindRemains, Key: log.key, From: deadline, To: to.time}, []int{i}, []int{tl.causeOf(i)},
 			"the lease of %s on %s expired at %s but its key still existed at %s",
 			tl.ownerName(e.Record.Owner, tl.causeOf(i)), log.key, deadline, to.time)

@@ -21,24 +21,24 @@ func (tl *Timeline) judgeRecovery(options Options, f *findings) Verdict {
 	pending, asked, answered, longest := 0, 0, 0, time.Duration(0)
 	for id := range tl.operations {
 		o := &tl.operations[id]
-		if p := &tl.clients[o.client]; p.crashed != none && (o.ret == none || p.crashed < tl.healed) {
+		if p := &tl.clients[o.client]; p.crashed != none && (o.ret == none || p.crashed < tl.live) {
 			continue
 		}
 		switch {
-		case o.call > tl.healed:
+		case o.call > tl.live:
 			if o.acquires() {
 				asked++
 				if o.ret != none {
 					answered++
 				}
 			}
-		case o.ret == none || o.ret > tl.healed:
+		case o.ret == none || o.ret > tl.live:
 			pending++
 			longest = max(longest, tl.judgePending(o, &m, f))
 		}
 	}
 	for _, log := range tl.locks {
-		tl.judgeErrors(log, tl.gaveUpWaiting, f)
+		tl.judgeErrors(log, tl.gaveUpWaiting, m.bound, f)
 	}
 	switch {
 	case tl.election > 0 && tl.election >= m.length():
@@ -49,7 +49,7 @@ func (tl *Timeline) judgeRecovery(options Options, f *findings) Verdict {
 	case pending == 0 && asked == 0:
 		return unknown("no call was pending when the faults stopped at %s, and no client requested a lock later",
 			m.from.time)
-	case pending > 0 && longest == 0 && m.length() <= m.bound:
+	case pending > 0 && longest == 0 && m.isShort():
 		return m.short()
 	case pending == 0:
 		return holds("%s after the heal, and no client got only errors", quantity.Plural(answered, "answer"))
@@ -66,16 +66,16 @@ func (tl *Timeline) judgePending(o *operation, m *aftermath, f *findings) time.D
 		end, ret = tl.instantOf(o.ret), o.ret
 	}
 	took := end.time - m.from.time
-	if took <= m.bound || o.acquires() && tl.servedOthers(o, m) {
+	if !m.exceeds(m.from.time, end.time) || o.acquires() && tl.servedOthers(o, m) {
 		if ret == none {
 			return 0
 		}
 		return took
 	}
 	call := &tl.Events[o.call]
-	f.add(Violation{Kind: KindPending, Key: call.Key, From: m.from.time, To: end.time}, []int{o.call, tl.healed, ret},
-		[]int{o.client}, "the %s of %s by %s, called at %s, was still pending %s after the faults had ended", o.f(), call.Key,
-		tl.name(o.client), call.Time, took)
+	f.add(Violation{Kind: KindPending, Key: call.Key, From: m.from.time, To: end.time}, []int{o.call, tl.live, ret},
+		[]int{o.client}, "the %s of %s by %s, called at %s, was still pending %s after the faults had ended%s", o.f(),
+		call.Key, tl.name(o.client), call.Time, took, tl.butForLoss())
 	return took
 }
 
@@ -83,7 +83,7 @@ func (tl *Timeline) judgePending(o *operation, m *aftermath, f *findings) time.D
 // heal, so that the wait was for them and not for the faults.
 func (tl *Timeline) servedOthers(o *operation, m *aftermath) bool {
 	log := tl.locks[o.lock]
-	until := m.from.time + m.bound
+	until := m.resends.Due(m.from.time, m.bound)
 	for k := range log.holds {
 		c := &log.holds[k]
 		if c.start.time > until {
@@ -106,12 +106,12 @@ type errorRow struct {
 
 // judgeErrors finds the live clients whose acquires ended in nothing but errors although the faults were over. A
 // refusal is an answer like any other: it begins the row anew.
-func (tl *Timeline) judgeErrors(log *lockLog, isRefusal func(*operation) bool, f *findings) {
+func (tl *Timeline) judgeErrors(log *lockLog, isRefusal func(*operation) bool, bound time.Duration, f *findings) {
 	rows := make(map[int]*errorRow)
 	var asking []int // clients in the order of their first calls
 	for _, id := range log.operations {
 		o := &tl.operations[id]
-		if !o.acquires() || o.ret < tl.healed || tl.end != none && o.ret > tl.end || tl.clients[o.client].crashed != none {
+		if !o.acquires() || o.ret < tl.live || tl.end != none && o.ret > tl.end || tl.clients[o.client].crashed != none {
 			continue
 		}
 		r := rows[o.client]
@@ -121,7 +121,7 @@ func (tl *Timeline) judgeErrors(log *lockLog, isRefusal func(*operation) bool, f
 			asking = append(asking, o.client)
 		}
 		r.got = r.got || o.outcome() == history.OK
-		if o.lapsed || o.call < tl.healed || tl.Events[o.call].Time < tl.Events[tl.healed].Time+tl.election+tl.recovery {
+		if o.lapsed || o.call < tl.live || tl.Events[o.call].Time < tl.Events[tl.live].Time+tl.election+tl.recovery {
 			continue
 		}
 		r.answered++
@@ -140,13 +140,17 @@ func (tl *Timeline) judgeErrors(log *lockLog, isRefusal func(*operation) bool, f
 			continue
 		}
 		first, last := &tl.operations[r.longest[0]], &tl.operations[r.longest[n-1]]
+		if tl.healed == none && tl.Events[last.ret].Time <= tl.Header.Resends.Due(tl.Events[first.call].Time, bound) {
+			continue // packet loss can cause a few errors in a row
+		}
 		inRow := ""
 		if r.answered > n {
 			inRow = " in a row"
 		}
 		f.add(Violation{Kind: KindErrors, Key: log.key, From: tl.Events[first.call].Time, To: tl.Events[last.ret].Time},
 			[]int{first.call, first.ret, last.call, last.ret}, []int{c},
-			"%s requested %s %d times%s after the faults had ended and got an error each time", tl.name(c), log.key, n, inRow)
+			"%s requested %s %d times%s after the faults had ended%s and got an error each time", tl.name(c), log.key, n, inRow,
+			tl.butForLoss())
 	}
 }
 

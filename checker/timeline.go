@@ -149,6 +149,7 @@ type Timeline struct {
 	severalHolds bool               // some process has several holds of a lock at once
 	queries      []int              // the operations that are queries
 	healed       int                // position of the last heal, none if there was none
+	live         int                // position from which liveness is checked: the heal, also if packet loss outlasts it
 	end          int                // position of the end of the workload, none if there was none
 }
 
@@ -185,6 +186,7 @@ func NewTimeline(h *history.History) *Timeline {
 		notices:    make(map[string][]int),
 		external:   h.External(),
 		healed:     none,
+		live:       none,
 		end:        none,
 	}
 	if h.Header.OwnersAreClients {
@@ -226,7 +228,9 @@ func (tl *Timeline) read() {
 		case e.F == history.Allowance && e.Command == history.AllowElection:
 			tl.election = e.Wait
 		case e.F == history.Healed:
-			tl.healed = i
+			tl.healed, tl.live = i, i
+		case e.F == history.Allowance && e.Command == history.AllowPacketLoss:
+			tl.live = i
 		case e.F == history.WorkloadEnd:
 			tl.end = i
 		}

@@ -58,6 +58,9 @@ func (w *World) sendPacket(m *Message) {
 		return
 	}
 	if len(e.segments) == 0 {
+		if len(w.retransmitting) == 0 {
+			w.resends = append(w.resends, Resend{From: w.Now()})
+		}
 		w.retransmitting = append(w.retransmitting, e)
 	}
 	s := &segment{message: m, sent: w.Now(), dropped: dropped}
@@ -95,14 +98,37 @@ func (e *end) resendLater(s *segment) {
 // forwardSegments lets those travel that are not behind a dropped one.
 func (e *end) forwardSegments() {
 	w := e.node.world
+	if len(e.segments) == 0 {
+		return
+	}
+	period := &w.resends[len(w.resends)-1]
+	period.To = w.Now()
 	for len(e.segments) > 0 && !e.segments[0].dropped {
 		m := e.segments[0].message
+		if m.kind != messageFin && m.kind != messageReset && (e.gone || e.peer.gone || e.broken) {
+			period.Closed = true
+		}
 		e.segments = e.segments[1:]
 		w.travel(e.link, m)
 	}
 	if len(e.segments) == 0 {
 		w.retransmitting = slices.DeleteFunc(w.retransmitting, func(other *end) bool { return other == e })
 	}
+}
+
+// Resend is a period in which some dropped packet awaited its retransmission.
+type Resend struct {
+	From, To time.Duration
+	// Closed says that a connection was closed before its packet had arrived, as after a timeout.
+	Closed bool
+}
+
+// Resends lists those periods so far. The result is valid until the next event.
+func (w *World) Resends() []Resend {
+	if len(w.retransmitting) > 0 {
+		w.resends[len(w.resends)-1].To = w.Now()
+	}
+	return w.resends
 }
 
 // DropsPackets reports whether any DropPackets is in force.

@@ -112,6 +112,7 @@ type World struct {
 
 	losses         []*packetLoss
 	retransmitting []*end // those that have segments
+	resends        []Resend
 }
 
 // Numbers of event streams that no machine or link has. They come first in their instant, in this order.

@@ -16,12 +16,16 @@ const (
 	AllowPolling   = "polling"        // a waiter polls slowly, where the grace is shorter than the lease
 	AllowHandshake = "handshake"      // a ZooKeeper client may wait for a lost handshake
 	AllowElection  = "election"       // a ZooKeeper ensemble had no leader yet
+	// AllowPacketLoss takes the place of Healed if packet loss outlasts the heal. Its length is in Header.Resends.
+	AllowPacketLoss = "packet-loss"
 )
 
 // Checks says how the run that recorded a history checked it.
 type Checks struct {
 	// Grace is the liveness bound without allowances.
 	Grace time.Duration `json:"grace"`
+	// StuckAfter is for how long a client of a measurement must wait in vain to be stuck; 0 = Grace.
+	StuckAfter time.Duration `json:"stuck_after,omitzero"`
 	// Margin is by how much a lease may end early; 0 = the default.
 	Margin time.Duration `json:"margin,omitzero"`
 
@@ -55,4 +59,10 @@ type Checks struct {
 	Unexcused bool `json:"unexcused,omitzero"`
 	// LongestLease is that of a further lock of a job or a loop, if it is longer than the lease of the header.
 	LongestLease time.Duration `json:"longest_lease,omitzero"`
+}
+
+// HasTableResults reports whether the history is that of a lock in a sweep or an envelope, which have the five results
+// of the table of "picklock compare".
+func (h *Header) HasTableResults() bool {
+	return h.Checks != nil && h.Checks.Unexcused && h.Function() == ""
 }

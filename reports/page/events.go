@@ -371,6 +371,9 @@ func (m *pageMaker) eventWords(h int) (spacetime.Kind, string) {
 		kind, label = spacetime.Note, "recovery check, "+e.Command+": "+cmp.Or(e.Error, "passed")
 	case history.Allowance:
 		kind, label = spacetime.Note, "liveness allowance: "+e.Command+", "+quantity.Seconds(e.Wait)
+		if e.Command == history.AllowPacketLoss {
+			kind, label = spacetime.Phase, "only packet loss goes on"
+		}
 	case history.WorkloadEnd:
 		kind, label = spacetime.Phase, "workload ends"
 	case history.Lost:
