@@ -40,7 +40,7 @@ linters:
             - golang.org/x/sys/unix
         # Judges any history, also one that was recorded elsewhere.
         checker:
-          files: ["${config-path}/checker/**", "!$test"]
+          files: ["${config-path}/checker/**", "!${config-path}/checker/measure/**", "!$test"]
           list-mode: strict
           allow:
             - $gostd
@@ -50,6 +50,14 @@ linters:
             - github.com/picklock-dev/picklock/internal/explain/ledger
             - github.com/anishathalye/porcupine
             - github.com/go-json-experiment/json
+        # Has no verdicts, and so may measure overlaps as the table does.
+        measure:
+          files: ["${config-path}/checker/measure/**", "!$test"]
+          list-mode: strict
+          allow:
+            - $gostd
+            - github.com/picklock-dev/picklock/checker
+            - github.com/picklock-dev/picklock/internal/anomaly
         # A second opinion on the checker, so it shares only the events of a history.
         anomaly:
           files: ["${config-path}/internal/anomaly/**", "!$test"]

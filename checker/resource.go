@@ -152,7 +152,11 @@ func (tl *Timeline) judgeWrite(log *lockLog, s *succession, w *write, f *finding
 			tl.name(w.client), e.Key, e.Time, log.key)
 		return false
 	}
-	other := s.latestOfOthers(w.client, called)
+	counted := called
+	if !tl.isLenient() { // a gate excuses a write that is late only on its way
+		counted = applied
+	}
+	other := s.latestOfOthers(w.client, counted)
 	superseded := other != nil && mine.start.before(other.start)
 	if mine.exempted && mine.ending == EndsExpired && mine.end.before(called) {
 		f.excused = f.excused || superseded
@@ -188,11 +192,11 @@ func (tl *Timeline) judgeFencing(options Options, f *findings) Verdict {
 		if e.Token != 0 {
 			tokens++
 		}
+		writers[w.client] = true
 		if !e.Accepted {
 			continue
 		}
 		accepted++
-		writers[w.client] = true
 		before := highest[e.Key]
 		if before == nil || e.Token > tl.Events[before.fact].Token {
 			highest[e.Key] = w
@@ -211,7 +215,7 @@ func (tl *Timeline) judgeFencing(options Options, f *findings) Verdict {
 	case tokens == 0:
 		return unknown("no write carried a token")
 	case len(writers) < 2:
-		return unknown("fewer than two clients had a write accepted, so the property was not exercised")
+		return unknown("fewer than two clients wrote, so the property was not exercised")
 	}
 	return holds("%s of %d accepted, their tokens never fell", quantity.Plural(accepted, "write"), len(tl.writes))
 }

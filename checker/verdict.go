@@ -85,7 +85,7 @@ var judges = []propertyJudge{
 	{TokenOrder, "fencing tokens rise from hold to hold", (*Timeline).judgeTokens},
 	{NotEarly, "no hold is taken over before its lease expires", (*Timeline).judgeEarly},
 	{UseInLease, "no write is sent after the lease is over", (*Timeline).judgeUse},
-	{Resource, "each write is sent while its writer is the latest holder", (*Timeline).judgeResource},
+	{Resource, "only the latest holder writes, even to a store that ignores tokens", (*Timeline).judgeResource},
 	{ResourceFenced, "the token check accepts no stale write", (*Timeline).judgeFencing},
 	{TruthfulRefusal, "a try is refused only while another has the lock", (*Timeline).judgeRefusals},
 	{PhantomEffect, "a refused acquire leaves nothing behind", (*Timeline).judgePhantoms},

@@ -26,7 +26,7 @@ const (
 // besideCases are the keys that a scenario with Cases can have. Each seed draws the others.
 var besideCases = []string{
 	"name", "about", "needs", "cases", "server", "servers", "replicas", "lock", "seeds", "strategy", "implementations",
-	"survey", "black-box", "as-deployed", "unexcused",
+	"survey", "black-box", "as-deployed", "unexcused", "timing",
 }
 
 // unlessDrawn makes the keys that a seed draws an error in a scenario with Cases.

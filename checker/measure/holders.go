@@ -6,10 +6,14 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/anomaly"
 )
 
 // mostHolders is the largest number of simultaneous holds of one key during an overlap; 0 if there was none.
 func (r *Run) mostHolders() (most int) {
+	if r.Header.HasTableResults() {
+		return anomaly.OverlapsIn(r.History).MostHolders
+	}
 	for _, lock := range r.Locks() {
 		var active []checker.Claim
 		for _, h := range cmp.Or(r.measured, r.Timeline).Claims() { // by their start

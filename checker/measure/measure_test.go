@@ -152,7 +152,7 @@ func TestCountsAgainstNaive(t *testing.T) {
 		r := measured(t, drawHistory(t))
 		var overtakes []int64
 		for i, a := range r.Calls {
-			if !a.Waits() || a.Outcome != Done {
+			if !a.Waits() || a.Outcome == Reentered {
 				continue
 			}
 			n := int64(0)
@@ -161,7 +161,9 @@ func TestCountsAgainstNaive(t *testing.T) {
 					n++
 				}
 			}
-			overtakes = append(overtakes, n)
+			if n > 0 || a.Outcome == Done {
+				overtakes = append(overtakes, n)
+			}
 		}
 		compare(t, "overtakes", r.Overtakes(), overtakes)
 		var overlap, handOver []int64

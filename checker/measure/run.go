@@ -7,6 +7,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/anomaly"
 )
 
 // Outcome is the result of a call.
@@ -188,9 +189,16 @@ func (r *Run) waited(lock string) func(at time.Duration) bool {
 	}
 }
 
-// Overlaps is how long each stretch lasted in which a lock had holders that exclude each other.
+// Overlaps is how long each stretch lasted in which a lock had holders that exclude each other. In a measurement of a
+// lock it is, as in the table, for how long each hold was one too many.
 func (r *Run) Overlaps() Distribution {
 	var all Distribution
+	if r.Header.HasTableResults() {
+		for _, length := range anomaly.OverlapsIn(r.History).Lengths {
+			all = append(all, int64(length))
+		}
+		return Merge(all)
+	}
 	for _, lock := range r.Locks() {
 		for _, o := range cmp.Or(r.measured, r.Timeline).Overlaps(lock) {
 			if o.From < o.To {
@@ -201,17 +209,18 @@ func (r *Run) Overlaps() Distribution {
 	return Merge(all)
 }
 
-// Overtakes is for each wait that ended with the lock how many got it in that time who had asked later.
+// Overtakes is for each wait how many got the lock in that time who had asked later. A wait without a grant counts
+// only if it was overtaken.
 func (r *Run) Overtakes() Distribution {
 	asked := map[string][]*Call{} // by lock
 	for i := range r.Calls {
-		if c := &r.Calls[i]; c.Waits() && c.Outcome == Done {
+		if c := &r.Calls[i]; c.Waits() && c.Outcome != Reentered {
 			asked[c.Key] = append(asked[c.Key], c)
 		}
 	}
 	var all Distribution
 	for _, calls := range asked { // order-free: the counts are sorted
-		places := make([]int, len(calls)) // in the order of asking, by when they got it
+		places := make([]int, len(calls)) // in the order of asking, by when their waits ended
 		for i := range places {
 			places[i] = i
 		}
@@ -221,8 +230,13 @@ func (r *Run) Overtakes() Distribution {
 		var before []int // the places of those who have got it, in order
 		for _, place := range places {
 			k, _ := slices.BinarySearch(before, place)
-			all = append(all, int64(len(before)-k))
-			before = slices.Insert(before, k, place)
+			granted := calls[place].Outcome == Done
+			if granted || k < len(before) {
+				all = append(all, int64(len(before)-k))
+			}
+			if granted {
+				before = slices.Insert(before, k, place)
+			}
 		}
 	}
 	return Merge(all)

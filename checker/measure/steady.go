@@ -19,7 +19,7 @@ const warmUpShare = 5
 func WithWarmUp(window int) int { return window + (window+warmUpShare-2)/(warmUpShare-1) }
 
 // SteadyState takes the figures of a run that was stopped under load. The first fifth of its grants is a warm-up. Rates
-// count what happened after that, and waits are those of the acquires that began after it.
+// count what happened after that, and waits are those of the acquires that began after it or never ended.
 func (r *Run) SteadyState() *Summary {
 	var grants []*Call
 	clients := map[int]int{} // their numbers, by process
@@ -38,7 +38,7 @@ func (r *Run) SteadyState() *Summary {
 		from, grants = grants[n-1].Time+grants[n-1].Took, grants[n:]
 	}
 	window := *r
-	window.Calls = slices.DeleteFunc(slices.Clone(r.Calls), func(c Call) bool { return c.Time < from })
+	window.Calls = slices.DeleteFunc(slices.Clone(r.Calls), func(c Call) bool { return c.Time < from && c.Outcome != Open })
 	window.Holds = slices.DeleteFunc(slices.Clone(r.Holds), func(h checker.Claim) bool { return h.Start < from })
 	s := window.Summary()
 	window.Calls = r.Calls // those that began earlier wait too
@@ -47,6 +47,7 @@ func (r *Run) SteadyState() *Summary {
 	s.Requests, s.WakeUps = within(r.Requests, from, r.End), within(r.WakeUps, from, r.End)
 	s.Busy = r.busiest(from, r.End)
 	s.JainGrants = blockFairness(grants, clients)
+	s.Starved = r.waitingThroughout(from, len(grants))
 	s.Window = &Window{Rounds: len(grants) / max(len(clients), 1)}
 	s.Window.Queued, s.Window.Waited = r.littlesLaw(from)
 	return s

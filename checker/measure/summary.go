@@ -6,6 +6,8 @@ import (
 	"math/bits"
 	"slices"
 	"time"
+
+	"github.com/picklock-dev/picklock/checker"
 )
 
 // Summary is the figures of one run.
@@ -39,6 +41,9 @@ type Summary struct {
 	WakeUps  int `json:"wake_ups"`
 	// Unfinished is how long the waits had lasted that ended without the lock, or not at all.
 	Unfinished Distribution `json:"unfinished,omitempty"`
+	// Starved counts the clients that waited for all of the Span or the window, apart from its first hold, while others
+	// were served.
+	Starved int `json:"starved,omitzero"`
 	// Busy is how much of the Span the busiest server worked.
 	Busy time.Duration `json:"busy,omitzero"`
 	// Steady says that these are the figures of Run.SteadyState.
@@ -94,6 +99,17 @@ func (s *Summary) contended(r *Run) {
 		}
 	}
 	s.Requests, s.WakeUps = within(r.Requests, from, to), within(r.WakeUps, from, to)
+	s.Starved = r.waitingThroughout(from, s.Handed)
+}
+
+// waitingThroughout counts the calls that waited from a time to the end of the run, in which there were so many grants.
+func (r *Run) waitingThroughout(from time.Duration, grants int) (n int) {
+	for i := range r.Calls {
+		if c := &r.Calls[i]; grants > 1 && c.Waits() && c.Outcome == Open && c.Time <= from && c.end == checker.None {
+			n++
+		}
+	}
+	return n
 }
 
 func within(times []time.Duration, from, to time.Duration) (n int) {

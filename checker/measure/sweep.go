@@ -46,6 +46,8 @@ type SweepRun struct {
 	Undecided, Unexercised []string
 	// GateView says that the run was made and measured with the leniency of a gate.
 	GateView bool
+	// TableResults says that Shown has the five results of the table of "picklock compare"; see StaleWrite.
+	TableResults bool
 }
 
 // Workload is what the clients of a run do, as far as a comparison of locks depends on it.

@@ -64,7 +64,7 @@ func Check(h *history.History) Report {
 	report := Report{
 		ContendedUntil: calls.contendedUntil, CutShort: calls.cutShort, history: h, calls: calls, permits: permits,
 	}
-	report.LongestOverlap = longestOverlap(calls.holds, permits)
+	report.LongestOverlap = slices.Max(append(overlapsOf(calls.holds, permits).Lengths, 0))
 	if permits > 1 { // the holders of a semaphore write in any order
 		calls.writes = nil
 	}
@@ -72,7 +72,7 @@ func Check(h *history.History) Report {
 	for _, a := range []*Anomaly{
 		findOverlap(calls.holds, permits),
 		findStaleWrite(calls.writes),
-		findStuck(calls, h.Header.Checks),
+		findStuck(calls, &h.Header),
 		findRefusedWrite(calls.writes),
 	} {
 		if a != nil {
@@ -89,7 +89,7 @@ func CheckWithLateService(h *history.History) Report {
 	if report.has(Stuck) {
 		return report
 	}
-	if late := findLateService(report.calls, h.Header.Checks); late != nil {
+	if late := findLateService(report.calls, &h.Header); late != nil {
 		report.Anomalies = append(report.Anomalies, *late)
 	}
 	return report
@@ -102,6 +102,19 @@ func (r *Report) Find(kind Kind) *Anomaly {
 		return nil
 	}
 	return &r.Anomalies[i]
+}
+
+// Exercised reports whether a run without an anomaly of a kind could have had one.
+func (r *Report) Exercised(kind Kind) bool {
+	holds, writes := r.calls.holds, r.calls.writes
+	switch kind {
+	case Overlap:
+		return slices.ContainsFunc(holds, func(h *hold) bool { return h.call.Process != holds[0].call.Process })
+	case Stuck:
+		return !r.calls.mayBeStuck()
+	default:
+		return slices.ContainsFunc(writes, func(w write) bool { return w.hold != writes[0].hold })
+	}
 }
 
 func (r *Report) has(kind Kind) bool { return r.Find(kind) != nil }
@@ -169,46 +182,4 @@ func findRefusedWrite(writes []write) *Anomaly {
 func (w write) after(before write, kind Kind) *Anomaly {
 	events := []history.Event{*w.hold.grant, *w.sent, *before.hold.grant, *before.arrived, *w.arrived}
 	return &Anomaly{Kind: kind, From: w.arrived.Time, To: w.arrived.Time, Events: events}
-}
-
-// findStuck looks for a client that was never served, and that kept asking for the whole grace period of the run while
-// there was no fault and no holder.
-func findStuck(calls *calls, checks *history.Checks) *Anomaly {
-	if checks == nil || calls.healed == nil {
-		return nil
-	}
-	free := calls.healed.Time
-	for _, h := range calls.holds {
-		free = max(free, h.end.time)
-	}
-	for _, c := range calls.clients {
-		if c.waiting == nil {
-			continue
-		}
-		if from := max(free, c.waiting.Time); c.askedUntil-from >= checks.Grace {
-			return &Anomaly{Kind: Stuck, From: from, To: c.askedUntil, Events: []history.Event{*c.waiting}}
-		}
-	}
-	return nil
-}
-
-func findLateService(calls *calls, checks *history.Checks) *Anomaly {
-	if checks == nil || calls.healed == nil {
-		return nil
-	}
-	for _, c := range calls.clients {
-		for _, wait := range c.served {
-			asked, served := wait[0], wait[1]
-			from := max(calls.healed.Time, asked.Time)
-			for _, h := range calls.holds {
-				if h.grant.Index < served.Index {
-					from = max(from, h.end.time)
-				}
-			}
-			if served.Time-from >= checks.Grace {
-				return &Anomaly{Kind: Stuck, From: from, To: served.Time, Events: []history.Event{*asked}}
-			}
-		}
-	}
-	return nil
 }

@@ -80,7 +80,7 @@ func readCalls(h *history.History) *calls {
 		switch last = at(e); {
 		case e.F == history.WorkloadEnd:
 			ended = true
-		case e.F == history.Healed:
+		case e.F == history.Healed, e.F == history.Allowance && e.Command == history.AllowPacketLoss:
 			r.healed = e
 		case e.F == history.Crash:
 			r.readCrash(e)
@@ -119,7 +119,7 @@ func (r *calls) passTime(e *history.Event) {
 			contenders++
 		}
 	}
-	if contenders > 1 && r.healed == nil {
+	if contenders > 1 && (r.healed == nil || r.healed.F != history.Healed) { // packet loss can outlast the heal
 		r.contendedUntil = e.Time
 	}
 }

@@ -13,12 +13,22 @@ import (
 // Linearizability is the second verdict on a history with an overlap. Mutual exclusion asks whether two clients relied
 // on the lock at once. This asks whether one sequential lock, whose holds can expire, can have given their grants.
 type Linearizability struct {
-	// Checked is false without an overlap or a lease, for semaphores, readers and several keys, without the readings of
-	// a wrong clock, and if the search was too large.
-	Checked bool
+	// Checked is false without an overlap, and if there is an Obstacle.
+	Checked  bool
+	Obstacle Obstacle
 	// Violation is the overlap of the first grant that such a lock cannot have given. It is nil if there is none.
 	Violation *Anomaly
 }
+
+// Obstacle says why an overlap has no second verdict.
+type Obstacle string
+
+// The obstacles.
+const (
+	NoMutex    Obstacle = "this check needs one exclusive lock with a lease"
+	NoReadings Obstacle = "a fault has changed a server's clock, and the history lacks its readings"
+	TooLarge   Obstacle = "too many clients waited at once for this check"
+)
 
 // mostSteps bounds the search, which grows exponentially with the number of clients that wait for several leases.
 const mostSteps = 200_000
@@ -26,19 +36,29 @@ const mostSteps = 200_000
 // Linearizability has Porcupine check the grants against the model of a lock whose holds can expire.
 func (r *Report) Linearizability() Linearizability {
 	holds, checked := r.illegalGrants()
-	if holds == nil {
+	switch {
+	case holds != nil:
+		return Linearizability{Checked: true, Violation: r.illegalOverlap(holds)}
+	case checked || !r.has(Overlap):
 		return Linearizability{Checked: checked}
 	}
-	return Linearizability{Checked: true, Violation: r.illegalOverlap(holds)}
+	return Linearizability{Obstacle: cmp.Or(r.obstacle(), TooLarge)}
+}
+
+// obstacle is one that is known before the search, or "".
+func (r *Report) obstacle() Obstacle {
+	isShared := func(h *hold) bool { return h.call.Read || h.call.Keys != "" }
+	if r.history.Header.Lease <= 0 || r.permits > 1 || slices.ContainsFunc(r.calls.holds, isShared) {
+		return NoMutex
+	} else if r.lacksReadings() {
+		return NoReadings
+	}
+	return ""
 }
 
 // illegalGrants returns the holds up to the first grant that is not linearizable, or nil if there is none.
 func (r *Report) illegalGrants() (holds []*hold, checked bool) {
-	isShared := func(h *hold) bool { return h.call.Read || h.call.Keys != "" }
-	if !r.has(Overlap) || r.history.Header.Lease <= 0 || r.permits > 1 || slices.ContainsFunc(r.calls.holds, isShared) {
-		return nil, false
-	}
-	if r.lacksReadings() {
+	if !r.has(Overlap) || r.obstacle() != "" {
 		return nil, false
 	}
 	return r.boundedSearch(withoutRevived(r.calls.holds))

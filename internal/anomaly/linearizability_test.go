@@ -86,7 +86,7 @@ func TestLargeSearchHasNoVerdict(t *testing.T) {
 		s.granted(10_000, p)
 	}
 	report := Check(&s.lock(20_000, waiters).lock(20_001, waiters+1).History)
-	if verdict := report.Linearizability(); verdict != (Linearizability{}) {
+	if verdict := report.Linearizability(); verdict != (Linearizability{Obstacle: TooLarge}) {
 		t.Errorf("%+v", verdict)
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/anishathalye/porcupine"
+
+	"github.com/picklock-dev/picklock/checker/history"
 )
 
 // operation is the input of the model: a hold begins or ends.
@@ -96,23 +98,39 @@ func overlapOfLast(holds []*hold) *Anomaly {
 	return a
 }
 
-// longestOverlap measures each hold from its grant until it fits beside the earlier holds that are still open.
-func longestOverlap(holds []*hold, permits int) (longest time.Duration) {
+// Overlaps measures the holds that were one too many.
+type Overlaps struct {
+	// Lengths has the time from the grant of each until it fitted beside the earlier holds that were still open.
+	Lengths []time.Duration
+	// MostHolders is the largest number of competing holds at such a grant, or 0.
+	MostHolders int
+}
+
+// OverlapsIn measures the overlaps of a history.
+func OverlapsIn(h *history.History) Overlaps {
+	return overlapsOf(readCalls(h).holds, max(h.Header.Permits, 1))
+}
+
+func overlapsOf(holds []*hold, permits int) (all Overlaps) {
 	var open []*hold // the last to end comes first
 	for _, h := range holds {
 		open = slices.DeleteFunc(open, func(other *hold) bool { return other.end.order < at(h.grant).order })
-		taken := h.permits()
+		taken, holders := h.permits(), 1
 		for _, other := range open {
-			if other.competesWith(h) {
-				taken += other.permits()
+			if !other.competesWith(h) {
+				continue
 			}
-			if taken > permits {
-				longest = max(longest, min(h.end.time, other.end.time)-h.grant.Time)
-				break
+			fitted := taken <= permits
+			taken, holders = taken+other.permits(), holders+1
+			if fitted && taken > permits {
+				all.Lengths = append(all.Lengths, min(h.end.time, other.end.time)-h.grant.Time)
 			}
+		}
+		if taken > permits {
+			all.MostHolders = max(all.MostHolders, holders)
 		}
 		open = append(open, h)
 		slices.SortFunc(open, func(a, b *hold) int { return cmp.Compare(b.end.order, a.end.order) })
 	}
-	return longest
+	return all
 }

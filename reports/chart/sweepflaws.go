@@ -44,21 +44,39 @@ func isFlawMark(s series) bool {
 	return slices.ContainsFunc(flaws, func(f *flaw) bool { return s.dot == f.mark })
 }
 
-// flawOfProperty lacks the properties whose violation is an otherFlaw.
+// flawOfResult has the marks of a lock in a measurement. Any other violation is an otherFlaw.
+var flawOfResult = map[checker.Property]*flaw{
+	checker.MutualExclusion: unsafeFlaw, measure.StaleWrite: unsafeFlaw, measure.Stuck: stuckFlaw,
+}
+
+// flawOfProperty is the same for runs that lack the table's results: those of jobs, leader loops, the view of a gate,
+// and releases up to 006e92f2.
 var flawOfProperty = map[checker.Property]*flaw{
 	checker.MutualExclusion: unsafeFlaw, checker.OneLeader: unsafeFlaw, checker.GrantExclusivity: unsafeFlaw,
 	checker.Resource: unsafeFlaw, checker.ResourceFenced: unsafeFlaw, checker.Invariant: unsafeFlaw,
 	checker.LostWakeUp: stuckFlaw, checker.Orphan: stuckFlaw, checker.Recovery: stuckFlaw,
 }
 
+func (c *sweepCell) flawOf(shown string) *flaw {
+	if c.TableResults {
+		return flawOfResult[checker.Property(shown)]
+	}
+	return flawOfProperty[checker.Property(shown)]
+}
+
+// stalled reports whether a steady state that stopped granting counts as stuck by itself.
+func (c *sweepCell) stalled(w *measure.Window) bool {
+	return !c.TableResults && w != nil && w.Cut == measure.CutByStall
+}
+
 // flaws reads only what earlier releases saved too, so their sweeps get the marks.
 func (c *sweepCell) flaws() []*flaw {
 	has := map[*flaw]bool{
 		unsafeFlaw: c.Figures[holdersKind].N > 0, // also where a fault excuses the overlap
-		stuckFlaw:  c.Window != nil && c.Window.Cut == measure.CutByStall,
+		stuckFlaw:  c.stalled(c.Window),
 	}
 	for shown := range c.Shown { // order-free: a set
-		has[flawOfProperty[checker.Property(shown)]] = true
+		has[c.flawOf(shown)] = true
 	}
 	has[otherFlaw] = c.Results[checker.Violated] > 0 && !has[unsafeFlaw] && !has[stuckFlaw]
 	return slices.DeleteFunc(slices.Clone(flaws), func(f *flaw) bool { return !has[f] })
@@ -119,13 +137,15 @@ func (s *sweep) flawWarning(k *sweepKind) string {
 
 // properties names the violated properties that give points the flaw, in parentheses after a space.
 func (f *flaw) properties(points []*sweepCell) string {
-	shown := map[string]int{}
+	shown := map[string]bool{}
 	for _, c := range points {
-		maps.Copy(shown, c.Shown)
+		for name := range c.Shown { // order-free: a set
+			if name != f.word && (f == otherFlaw || c.flawOf(name) == f) {
+				shown[name] = true
+			}
+		}
 	}
-	names := slices.DeleteFunc(slices.Sorted(maps.Keys(shown)), func(name string) bool {
-		return f != otherFlaw && flawOfProperty[checker.Property(name)] != f
-	})
+	names := slices.Sorted(maps.Keys(shown))
 	if len(names) == 0 {
 		return ""
 	}

@@ -3,7 +3,6 @@ package chart
 import (
 	"slices"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
 )
 
@@ -18,19 +17,15 @@ type cellGroups struct {
 	Stuck   *sweepCell `json:"stuck"`
 }
 
-func wasStuck(r *measure.SweepRun) bool {
-	if w := r.Summary.Window; w != nil && w.Cut == measure.CutByStall {
-		return true
-	}
-	return slices.ContainsFunc(r.Shown, func(shown string) bool {
-		return flawOfProperty[checker.Property(shown)] == stuckFlaw
-	})
+func (c *sweepCell) wasStuck(r *measure.SweepRun) bool {
+	return c.stalled(r.Summary.Window) ||
+		slices.ContainsFunc(r.Shown, func(shown string) bool { return c.flawOf(shown) == stuckFlaw })
 }
 
 // addToGroup adds a measured run to the working or the stuck runs of its cell.
 func (c *sweepCell) addToGroup(r *measure.SweepRun) {
 	group := &c.groups.Working
-	if wasStuck(r) {
+	if c.wasStuck(r) {
 		group = &c.groups.Stuck
 	}
 	if *group == nil {
@@ -76,7 +71,7 @@ func (c *sweepCell) stuckCount() (runs int, known bool) {
 	}
 	all := c.Measured == 1
 	for shown, n := range c.Shown { // order-free: any one suffices
-		all = all || n == c.Measured && flawOfProperty[checker.Property(shown)] == stuckFlaw
+		all = all || n == c.Measured && c.flawOf(shown) == stuckFlaw
 	}
 	return c.Measured, all
 }

@@ -49,6 +49,7 @@ func (t *SweepTotals) textColumns() []textColumn {
 		{"OPEN", "waits that had not ended in a grant; the percentiles allow for them", func(c *sweepCell) string {
 			return percent(float64(c.Unfinished.n), float64(c.Unfinished.n+c.Waits.n))
 		}},
+		{"STARVED", "the most clients that waited for a whole run while others were served", (*sweepCell).starvedText},
 		{"REQUESTS", "server requests per grant", meanText(requestsKind, twoDecimals)},
 		{"BUSY", "server utilization", meanText(utilizationKind, func(v float64) string { return percent(v, 1) })},
 		{"JAIN", "Jain's fairness index of grants per client; 1 means equal shares", meanText(jainKind, twoDecimals)},
@@ -62,6 +63,13 @@ func (c *sweepCell) valueText() string {
 		return "  " + c.Value + " stuck"
 	}
 	return "  " + c.Value
+}
+
+func (c *sweepCell) starvedText() string {
+	if c.Starved == 0 {
+		return ""
+	}
+	return strconv.Itoa(c.Starved)
 }
 
 func (c *sweepCell) runsText() string {

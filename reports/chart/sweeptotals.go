@@ -105,6 +105,10 @@ type sweepCell struct {
 
 	// View says whether overlaps were excused; see unexcusedView.
 	View string `json:"view,omitempty"`
+	// TableResults is that of the runs.
+	TableResults bool `json:"table_results,omitzero"`
+	// Starved is the most clients of one run that waited throughout it.
+	Starved int `json:"starved,omitzero"`
 
 	// StuckRuns counts the runs in which the lock was stuck; see stuckCount.
 	StuckRuns int `json:"stuck_runs,omitzero"`
@@ -177,6 +181,7 @@ func newCell(r *measure.SweepRun) *sweepCell {
 		Seeds: seedSet{}, Figures: map[string]spread{}, Unchecked: map[string]int{},
 		BusyProfile: r.BusyProfile, RoundTrip: r.RoundTrip, Workload: r.Workload, SpansWaits: true,
 		Undecided: map[string]int{}, Unexercised: map[string]int{}, SplitsUnknown: true, View: viewOf(r),
+		TableResults: r.TableResults,
 	}
 }
 
@@ -198,7 +203,7 @@ func (c *sweepCell) add(r *measure.SweepRun) {
 		return
 	}
 	c.Measured++
-	if wasStuck(r) {
+	if c.wasStuck(r) {
 		c.StuckRuns++
 	}
 	if r.MissedFault {
@@ -230,6 +235,7 @@ func (c *sweepCell) add(r *measure.SweepRun) {
 	}
 	c.Steady, c.Saturated = m.Steady, c.Saturated || r.Saturated
 	c.addWindow(m.Window)
+	c.Starved = max(c.Starved, m.Starved)
 	c.Got += m.Got
 	c.Span += m.Span
 	c.Busy += m.Busy

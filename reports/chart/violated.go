@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 )
@@ -91,7 +92,7 @@ func (t *SweepTotals) unexercisedFinds() string {
 		idle := t.only(func(c *sweepCell) bool { return c.Unexercised[find] == c.decided(find) })
 		gaps := idle.gaps(shortfall{runs: func(c *sweepCell) int { return c.Unexercised[find] }})
 		property := checker.Property(find)
-		if !property.Known() {
+		if !property.Known() && !measure.IsResult(property) {
 			property = checker.MutualExclusion
 		}
 		text := fmt.Sprintf("No run exercised %s: %s.", property, listGaps(gaps, t.placeText))

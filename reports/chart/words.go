@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
@@ -16,14 +17,22 @@ var violationWords = map[checker.Property]string{
 	checker.Linearizability: "non-linearizable results", checker.ReleaseByOwner: "wrong releases",
 	checker.Errors: "errors without a fault", checker.Renewal: "renewal failures", checker.Reentrancy: "wrong hold counts",
 	checker.TokenOrder: "tokens out of order", checker.NotEarly: "early takeovers",
-	checker.UseInLease: "writes after the lease", checker.Resource: "stale writes",
+	checker.UseInLease: "writes after the lease", checker.Resource: "stale writes if tokens are ignored",
 	checker.ResourceFenced: "accepted stale writes", checker.TruthfulRefusal: "needless refusals",
 	checker.PhantomEffect: "leftovers of refusals", checker.Clobber: "overwrites", checker.Orphan: "leaked keys",
 	checker.LostWakeUp: "lost wake-ups", checker.Starvation: "starvation", checker.Order: "grants out of order",
 	checker.Recovery: "no recovery", checker.SessionExpiry: "leftovers of sessions",
 	checker.Liveness: "liveness violations", checker.LockCode: "panics or failed assertions",
 	checker.Invariant: "a broken invariant", checker.OncePerPeriod: "repeats in one period",
-	checker.EveryPeriod: "skipped periods",
+	checker.EveryPeriod: "skipped periods", measure.StaleWrite: "stale writes", measure.Stuck: "a stuck lock",
+	measure.TokenRefused: "refused tokens",
+}
+
+// resultNotes define the results of the table that are no properties of a gate.
+var resultNotes = map[checker.Property]string{
+	measure.StaleWrite:   "A write is stale if the store accepts it after a write of a later holder. ",
+	measure.Stuck:        "A lock is stuck if a client waits in vain after the faults, although nobody holds it. ",
+	measure.TokenRefused: "A token is refused if the store rejects a write of the rightful holder. ",
 }
 
 // findWords completes "runs with ..." for one thing that a sweep counts: a bug pattern, a property, or any violation.
@@ -60,6 +69,8 @@ func findNote(finds []string) (note string) {
 			note += fmt.Sprintf("In bug %s, %s. ", m.Ref, m.About)
 		} else if p := checker.Property(find); p != checker.Liveness && p.About() != "" {
 			note += fmt.Sprintf("The property %s requires that %s. ", find, p.About())
+		} else {
+			note += resultNotes[p]
 		}
 	}
 	return note

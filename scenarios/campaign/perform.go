@@ -209,12 +209,3 @@ func halts(setup runner.Setup, outcome *runner.Outcome) bool {
 		errors.Is(outcome.Err, lockcode.ErrUnloadable)
 	return (crashed || unfit) && ofTest(setup.Locks, setup.Implementation)
 }
-
-// measure notes the figures of a run.
-func (a *answer) measure(s *scenarios.Scenario, seed uint64, outcome *runner.Outcome) {
-	var err error
-	if a.Summary, err = summarise(s, outcome); err != nil {
-		a.Failures = remark(seed, err.Error())
-	}
-	a.Result = checker.Overall(outcome.Verdicts)
-}

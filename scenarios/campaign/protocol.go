@@ -84,6 +84,7 @@ type answer struct {
 	Catch   *Catch           `json:"catch,omitempty"`   // where the block ended early
 	Result  checker.Result   `json:"result,omitempty"`  // of all that the lock guarantees, if it was measured
 	Summary *measure.Summary `json:"summary,omitempty"` // if it was measured
+	Probed  []string         `json:"probed,omitempty"`  // what only the recovery check of that run has shown
 	Outcome *sentOutcome     `json:"outcome,omitempty"` // of a Run
 	Spent   bool             `json:"spent,omitempty"`   // the process ends with this answer, see mostLeft
 	// Observation is that of an observed Run.

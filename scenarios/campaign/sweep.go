@@ -47,7 +47,7 @@ type Sweep struct {
 	// Find lists, with commas, the properties or mechanisms whose violations are counted; "" = any.
 	Find string
 	// GateView runs and measures as a gate does: some overlaps are excused, and the holder of a user-supplied lock stops
-	// at the end of its lease. Otherwise each scenario is Unexcused.
+	// at the end of its lease. Otherwise each scenario is Measured.
 	GateView bool
 	// Grants, if not zero, has each run measure a steady state: after a warm-up, so many grants per client, and more
 	// where clients are few. See CanBeSteady. A scenario that states its grants keeps them. A run that contradicts
@@ -179,6 +179,7 @@ type sweepCell struct {
 func (c *sweepCell) result(seed uint64, a *answer) measure.SweepRun {
 	run := c.labels
 	run.Seed, run.Summary, run.Result, run.Shown = seed, a.Summary, a.Result, a.shown()
+	countOnlyAskedProbes(&run, a.Probed)
 	if problems := slices.Concat(a.Failures.First, a.Crashes.First); len(problems) > 0 {
 		run.Error = problems[0].Text
 	}
@@ -222,8 +223,9 @@ func (s *Sweep) plan() (cells []sweepCell, err error) {
 			if err != nil {
 				return nil, err
 			}
-			varied = new(*varied)
-			varied.Unexcused = !s.GateView
+			if !s.GateView {
+				varied = varied.Measured()
+			}
 			setup := runner.Setup{Scenario: varied, Implementation: e.Implementation, Locks: s.Locks, Seed: 1}
 			if err := runner.Check(setup); err != nil {
 				return nil, fmt.Errorf("%s: %w", joined(values), err)
@@ -238,6 +240,7 @@ func (s *Sweep) plan() (cells []sweepCell, err error) {
 			if varied.Profile.Covers(varied.Server) {
 				labels.Profile, labels.BusyProfile = varied.Profile.Name, varied.Profile.BusyMachine
 			}
+			labels.TableResults = varied.HasTableResults(lock.Guarantees)
 			labels.Workload = workloadOf(varied, lock)
 			cells = append(cells, sweepCell{varied, task{
 				Scenario: string(varied.YAML()), Implementation: e.Implementation, Transport: s.Transport, Measured: true,
@@ -355,29 +358,4 @@ func joined(values []scenarios.Variation) string {
 		parts = append(parts, v.String())
 	}
 	return strings.Join(parts, " ")
-}
-
-// summarise measures a run. The requests of ZooKeeper are in its history, those of Redis only as far as they matter
-// there.
-func summarise(s *scenarios.Scenario, outcome *runner.Outcome) (*measure.Summary, error) {
-	run, err := measure.OfClaims(outcome.Timeline) // they are the whole holds, except in the view of a gate
-	if err != nil {
-		return nil, err
-	}
-	if len(outcome.Requests) > 0 {
-		run.Requests, run.WakeUps = outcome.Requests, outcome.WakeUps
-	}
-	for _, ranges := range outcome.Busy {
-		periods := make([]measure.Period, len(ranges))
-		for i, r := range ranges {
-			periods[i] = measure.Period{From: r.Min, To: r.Max}
-		}
-		run.Busy = append(run.Busy, periods)
-	}
-	if s.Grants > 0 {
-		summary := run.SteadyState()
-		summary.Window.Cut = outcome.Cut
-		return summary, nil
-	}
-	return run.Summary(), nil
 }

@@ -118,6 +118,7 @@ func (c *sweepCell) unchecked(t *Tally) (finds []string) {
 			if !recognizesPatterns(c.scenario, c.lock) {
 				finds = append(finds, find)
 			}
+		case measure.IsResult(property) && c.labels.TableResults: // a run that was cut short has only its violations
 		case property == "", property == checker.LockCode: // the latter has a verdict only if it is violated
 		case !slices.ContainsFunc(t.Properties, checked):
 			finds = append(finds, find)
@@ -135,11 +136,14 @@ func withoutVerdict(run *measure.SweepRun, t *Tally) (undecided, unexercised []s
 		}
 		gaveUp, exercised := t.Unsupported.Seeds > 0, run.Result != checker.Unknown
 		property := checker.Property(find)
-		if property.Known() {
+		isProperty := property.Known() || measure.IsResult(property)
+		if isProperty {
 			exercised = property == checker.LockCode
 		}
 		for _, p := range t.Properties {
-			gaveUp = gaveUp || p.GaveUp > 0 && (!property.Known() || property.Covers(p.Property))
+			// The table's second verdict is asked only of an overlap, and no bug pattern rests on it.
+			mayHide := !isProperty && (p.Property != checker.Linearizability || !run.TableResults)
+			gaveUp = gaveUp || p.GaveUp > 0 && (mayHide || property.Covers(p.Property))
 			exercised = exercised || p.Holds > 0 && property.Covers(p.Property)
 		}
 		if gaveUp {
@@ -155,8 +159,14 @@ func recognizesPatterns(s *scenarios.Scenario, lock impl.Entry) bool {
 	return !s.IsBlackBox(lock) || s.Server == scenarios.RedisMachine && s.Servers <= 1
 }
 
-// cannotShow says why no run of the cell can show a bug pattern; "" if one can, or if find is no pattern.
+// NoTableResults says why a run lacks the properties of measure.IsResult.
+const NoTableResults = "only a lock has this result, and not with --gate-view; use resource, token-order or liveness"
+
+// cannotShow says why no run of the cell can show a bug pattern or a result of the table; "" if one can.
 func (c *sweepCell) cannotShow(find string) string {
+	if measure.IsResult(checker.Property(find)) && !c.labels.TableResults {
+		return NoTableResults
+	}
 	m, known := mechanism.Named(find)
 	if !known {
 		return ""

@@ -39,7 +39,7 @@ func TestSweepExcusesNothing(t *testing.T) {
 		{lock: "redis/getset-repaired", work: "1500ms", fault: "clock redis step +5s at 500ms", gateView: true},
 		{lock: "redis/getset-repaired", work: "1500ms", fault: "clock redis step +5s at 500ms", overlap: true},
 		{lock: "redis/getset-repaired", work: "1500ms", fault: "evict * on redis at 500ms", overlap: true, star: true},
-		{lock: "redis/getset", work: "1500ms", fault: "clock timeserver step +5s at 500ms", overlap: true, star: true},
+		{lock: "redis/getset", work: "1500ms", fault: "clock timeserver step +5s at 500ms", overlap: true},
 		{lock: "redis/getset", work: "3s", overlap: true},
 		// These holds have outlasted their first lease.
 		{lock: "redis/setnx-px", work: "6s", fault: "evict * on redis at 3400ms" + renewing, overlap: true, star: true},

@@ -16,6 +16,15 @@ import (
 
 // check gives a recording its verdicts. It runs nothing.
 func (c *testCase) check(rec *recording) *Outcome {
+	o := c.checkProperties(rec)
+	if c.hasTableResults() && o.Err == nil {
+		rec.addTableResults()
+	}
+	return o
+}
+
+// checkProperties asks the gate's checker.
+func (c *testCase) checkProperties(rec *recording) *Outcome {
 	o := rec.outcome
 	if rec.unsupported != "" {
 		return rec.endUnsupported(rec.unsupported)
@@ -35,11 +44,10 @@ func (c *testCase) check(rec *recording) *Outcome {
 	o.Judging = checker.RecordedOptions(rec.history)
 	if explored := c.setup.exploredProperties(); explored != nil {
 		o.Judging.Properties = explored
+	} else if c.hasTableResults() {
+		o.Judging.Properties = furtherProperties(o.Judging.Properties)
 	}
 	o.Verdicts = withinWindow(c.scenario, o.Timeline.Check(o.Judging))
-	if c.scenario.Unexcused {
-		checkGrantsAgainstExpiry(rec.history, o.Verdicts)
-	}
 	if i := slices.IndexFunc(o.Verdicts, func(v checker.Verdict) bool { return v.Disagreement }); i >= 0 {
 		o.Err = errors.New(o.Verdicts[i].Why)
 	}

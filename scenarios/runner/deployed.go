@@ -29,7 +29,7 @@ func (p *progress) note(now time.Duration, step scenarios.Step) {
 // A fixed end could cut a late wait short, and a stuck lock would then look like one that works.
 func (r *run) awaitClients(done func() bool, grace func() time.Duration) {
 	patience := func() time.Duration { // the further lease covers clocks that have drifted
-		return max(time.Duration(r.progress.until.Load()), r.scenario.Heal) + grace() + r.scenario.Lease
+		return r.due(max(time.Duration(r.progress.until.Load()), r.scenario.Heal), grace()+r.scenario.Lease)
 	}
 	for end := time.Duration(0); !done() && end < patience(); {
 		end = patience()

@@ -113,13 +113,14 @@ func (r *run) execute(t *testing.T) *recording {
 		chance.Seed(t, r.setup.Seed) // again for each dry run, or it would be another run
 	}
 	defer r.backend.prepare()()
+	measured := r.scenario.Timing >= scenarios.MeasuredTiming
 	config := sim.Config{
 		Seed: r.setup.Seed, Trace: r.setup.Trace, Latency: r.scenario.Latency, Preparation: preparation,
 		RuntimeTimers: r.setup.Transport == Wire, Taps: []sim.Tap{r.tap}, Contain: r.policy.contain,
 		CoalesceReads: r.scenario.Reads == scenarios.CoalescedReads, IgnoreBlocked: r.turn != nil,
-		LinuxTCP: r.scenario.AsDeployed, BackOff: r.scenario.RealTiming, SkipIdleRounds: !r.setup.AllIdleRounds,
+		LinuxTCP: r.scenario.AsDeployed || measured, BackOff: r.scenario.RealTiming || measured,
 		LongestPoll: max(r.scenario.Lease, time.Second), OnDial: r.followRedials, ResendJitter: r.scenario.ResendJitter,
-		OnClockChange: r.readClock,
+		OnClockChange: r.readClock, SkipIdleRounds: !r.setup.AllIdleRounds,
 	}
 	if r.explore(&config); r.schedule != nil {
 		config.Scheduler = r.schedule
@@ -189,6 +190,9 @@ func (r *run) play(w *sim.World) {
 	} else {
 		r.awaitEnd(done)
 	}
+	if r.hasTableResults() && r.scenario.Timing >= scenarios.MeasuredTiming && r.scenario.Grants == 0 {
+		r.awaitClients(done, r.stuckAfter)
+	}
 	r.recording.oversleptAt = r.noteOversleep()
 	r.oversleep(r.setup.Oversleep.Sparing(), false)
 	defer r.noteOversleep()
@@ -227,7 +231,11 @@ func (r *run) heal() {
 	if s := r.scenario; s.Grace < s.Lease {
 		r.recorder.allow(history.AllowPolling, min(pollSpread*r.footprint.Poll, s.Lease/pollPart))
 	}
-	if !r.world.DropsPackets() { // otherwise no delay has a bound, and liveness cannot be checked
+	if r.world.DropsPackets() {
+		r.recorder.add(history.Event{
+			Process: history.ProcessFault, Type: history.Info, F: history.Allowance, Command: history.AllowPacketLoss,
+		})
+	} else {
 		r.recorder.phase(history.Healed)
 	}
 	for _, c := range r.clients {
@@ -260,6 +268,11 @@ func (r *run) endWorkload() {
 		r.recorder.add(e)
 	}
 	r.recordLeaseClocks()
+	header := &r.recorder.history.Header
+	header.Resends = r.resends()
+	if r.hasTableResults() {
+		header.Checks.StuckAfter = r.stuckAfter()
+	}
 	r.recorder.phase(history.WorkloadEnd)
 	r.recording.outcome.End = r.world.Now()
 }

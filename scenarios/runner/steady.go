@@ -15,6 +15,8 @@ type window struct {
 	grants int
 	latest time.Duration // of a grant
 	stall  time.Duration
+	// stalled is when the run had no grant for too long, as far as that has been computed.
+	stalled time.Duration
 }
 
 // closed reports whether a run has made its grants. It also ends one whose lock is stuck, and one that nears the event
@@ -31,10 +33,16 @@ func (w *window) closed(r *run) bool {
 	}
 	if w.stall == 0 {
 		w.stall = 2*r.scenario.Grace + longestRound(r.scenario)
+		if r.hasTableResults() && r.scenario.Timing >= scenarios.MeasuredTiming {
+			w.stall = max(w.stall, r.stuckAfter()+longestRound(r.scenario))
+		}
+	}
+	if r.world.Now() > w.stalled {
+		w.stalled = r.due(w.latest, w.stall)
 	}
 	switch outcome := r.recording.outcome; {
 	case w.grants >= r.scenario.Grants*len(r.scenario.Programs):
-	case r.world.Now() > w.latest+w.stall:
+	case r.world.Now() > w.stalled:
 		outcome.Cut = measure.CutByStall
 	case len(events)+len(r.recorder.requests) > r.eventLimit/5*4:
 		outcome.Cut = measure.CutByEventLimit

@@ -56,20 +56,38 @@ func (z *zooKeeper) build() {
 	}
 	if z.machine = z.machines[0]; len(z.machines) > 1 {
 		z.ensemble = zookeeper.NewEnsemble(z.machines...)
-		syncLimit := cmp.Or(r.scenario.SyncLimit, int(r.scenario.SyncTimeout/max(z.tick(), time.Millisecond)))
+		syncLimit := cmp.Or(r.scenario.SyncLimit, int(z.syncTimeout()/max(z.tick(), time.Millisecond)))
 		z.ensemble.SetSyncLimit(cmp.Or(syncLimit, zookeeper.DefaultSyncLimit))
 		if syncLimit != 0 || r.scenario.AsDeployed {
 			z.ensemble.RenewByPingOnly()
 		}
 		z.allowHandshake()
-	} else if r.scenario.AsDeployed && !r.scenario.RealTiming {
+	} else if r.scenario.AsDeployed && !r.scenario.RealTiming && !z.isMeasured() {
 		z.machine.ExpireFirst()
 	}
-	if r.scenario.RealTiming {
+	if r.scenario.RealTiming || z.isMeasured() {
 		for _, machine := range z.machines {
 			machine.RaceOnResume(r.setup.Seed)
 		}
 	}
+}
+
+func (z *zooKeeper) isMeasured() bool { return z.run.scenario.Timing >= scenarios.MeasuredTiming }
+
+func (z *zooKeeper) syncTimeout() time.Duration {
+	s := z.run.scenario
+	if z.isMeasured() && s.SyncLimit == 0 {
+		return cmp.Or(s.SyncTimeout, usualSyncTicks*zookeeper.DefaultTick)
+	}
+	return s.SyncTimeout
+}
+
+// phase is the same on all machines of an ensemble, since only the leader expires sessions.
+func (z *zooKeeper) phase() time.Duration {
+	if !z.isMeasured() {
+		return 0
+	}
+	return sim.NewStream(z.run.setup.Seed, "zookeeper/phase").Duration(sim.Range{Max: z.tick()}).Truncate(time.Millisecond)
 }
 
 // ZooKeeper's usual syncLimit and maxSessionTimeout.
@@ -77,7 +95,7 @@ const usualSyncTicks, mostSessionTicks = 5, 20
 
 func (z *zooKeeper) tick() time.Duration {
 	tick := z.run.scenario.SessionTimeout() / ticksPerLease
-	if timeout := z.run.scenario.SyncTimeout; timeout != 0 {
+	if timeout := z.syncTimeout(); timeout != 0 {
 		return min(tick, timeout/usualSyncTicks)
 	}
 	return tick
@@ -96,7 +114,7 @@ func (z *zooKeeper) newMachine(name string) (machine *zookeeper.Machine) {
 		settings.MaxSessionTimeout = max(limit, z.run.scenario.SessionTimeout())
 	}
 	options := zookeeper.Options{
-		Name: name, Settings: settings,
+		Name: name, Settings: settings, Phase: z.phase(),
 		OnRequest: func(e zookeeper.Executed) {
 			if e.Unsupported != "" {
 				z.run.unsupported("ZooKeeper", e.Unsupported)

@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/upgrade"
@@ -196,10 +197,14 @@ var replayLines = []replayLine{
 
 // judged reads the property that the file tells of.
 func (r *Replay) judged(value string) error {
-	if r.Property = checker.Property(value); !r.Property.Known() && !upgrade.RetiredProperty(value) {
+	if r.Property = checker.Property(value); !isProperty(r.Property) {
 		return fmt.Errorf("want one of %v", checker.Properties())
 	}
 	return nil
+}
+
+func isProperty(p checker.Property) bool {
+	return p.Known() || measure.IsResult(p) || upgrade.RetiredProperty(string(p))
 }
 
 // planIndent stands before each fault and each decision.

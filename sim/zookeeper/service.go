@@ -25,6 +25,8 @@ type Machine struct {
 type Options struct {
 	Name string
 	Settings
+	// Phase is how far into a tick the machine is when the world begins. Sessions expire at the end of a tick.
+	Phase time.Duration
 	// ClientIP is the address of every client, for "ip" ACLs. If empty, the n-th machine of the world is 10.0.0.n.
 	ClientIP string
 	// OnRequest, when set, sees every executed request, and every session that ends by itself, after its effect and before
@@ -83,7 +85,7 @@ func (m *Machine) Data(path string) (data []byte, known bool) {
 }
 
 // Elapsed is how long the machine has been up: what the Expiry of a session is to be compared with.
-func (m *Machine) Elapsed() time.Duration { return m.node.Monotonic() + uptime }
+func (m *Machine) Elapsed() time.Duration { return m.node.Monotonic() + uptime + m.options.Phase }
 
 // Accept opens a session for a new connection.
 func (m *Machine) Accept(conn *sim.ServiceConn) sim.Session {

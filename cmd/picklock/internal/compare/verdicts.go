@@ -80,7 +80,7 @@ func (v verdicts) both() []checker.Verdict {
 	case checker.Holds:
 		second.Why = "one lock whose holds can expire can have given these grants"
 	default:
-		second.Why = "this check needs one exclusive lock and few waiters"
+		second.Why = string(v.Obstacle)
 	}
 	if expiry, found := v.report.ExpiryIn(*a); found {
 		second.Why += "; " + expiry.String()
@@ -151,7 +151,7 @@ func OverlapIn(h *history.History) *Overlap {
 	}
 	v := verdictsOf(new(anomaly.Check(h)))
 	both := v.both()
-	if both == nil || !checks.AsDeployed && !v.Checked {
+	if both == nil {
 		return nil
 	}
 	return &Overlap{Verdicts: both, Results: resultsByProperty(both), WritePage: v.writePage}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -296,8 +297,15 @@ func (a *Axis) step() int64 {
 }
 
 func (e *Envelope) check() error {
-	if !e.Property.Known() {
-		return fmt.Errorf("no property is named %q: want one of %v", e.Property, checker.Properties())
+	lock, err := e.Locks.Lookup(e.Implementation)
+	switch {
+	case err != nil:
+		return err
+	case !measure.IsResult(e.Property) && !e.Property.Known():
+		return fmt.Errorf("no property is named %q: want one of %v", e.Property,
+			append(checker.Properties(), measure.StaleWrite, measure.Stuck, measure.TokenRefused))
+	case measure.IsResult(e.Property) && (e.GateView || !e.Scenario.Measured().HasTableResults(lock.Guarantees)):
+		return fmt.Errorf("--property %s: %s", e.Property, campaign.NoTableResults)
 	}
 	return runner.Check(runner.Setup{Scenario: e.Scenario, Implementation: e.Implementation, Locks: e.Locks, Seed: 1})
 }

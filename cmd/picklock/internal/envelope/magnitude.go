@@ -222,7 +222,9 @@ func (e *Envelope) scenarioAt(values ...scenarios.Variation) (*scenarios.Scenari
 		}
 	}
 	s = s.Alone(e.Implementation)
-	s.Unexcused = !e.GateView
+	if !e.GateView {
+		s = s.Measured()
+	}
 	s.AsFile()
 	return s, nil
 }

@@ -72,6 +72,8 @@ Where clients repeat for ever with no other fault, a sweep measures a steady
 state, on servers that take time. "picklock calibrate" measures that on yours.
 
 Sweep counts the runs with a violation, or with --find those that show a bug.
+The results of "picklock compare" are mutual-exclusion, linearizability,
+stale-write, stuck and token-refused.
 Every overlap counts, and a holder stops only if its lock tells it to.
 Violations do not change the exit code: it is 0, or 2 if a run failed, the sweep
 was interrupted, or --budget cut the default seeds short. Finished runs are
@@ -121,11 +123,11 @@ func registerGateView(cmd *cobra.Command, gateView *bool) {
 
 // knownFinding checks what a mechanism or a property is called.
 func knownFinding(name string) (string, error) {
-	if mechanism.Known(name) || checker.Property(name).Known() {
+	if mechanism.Known(name) || checker.Property(name).Known() || measure.IsResult(checker.Property(name)) {
 		return name, nil
 	}
 	known := []string{string(checker.Liveness)}
-	for _, p := range checker.Properties() {
+	for _, p := range append(checker.Properties(), measure.StaleWrite, measure.Stuck, measure.TokenRefused) {
 		known = append(known, string(p))
 	}
 	for _, m := range mechanism.All() {
@@ -140,7 +142,7 @@ func knownFinding(name string) (string, error) {
 // propertiesByResult has the words that figures and tables use for the violations of some properties.
 var propertiesByResult = map[string]checker.Property{
 	"overlap": checker.MutualExclusion, "unsafe": checker.MutualExclusion, "overwrite": checker.Clobber,
-	"stuck": checker.Liveness, "stale": checker.Resource,
+	"stale": measure.StaleWrite, "refused": measure.TokenRefused,
 }
 
 func knownFindings(text string) (string, error) {
