@@ -38,6 +38,8 @@ type cell struct {
 	// drawn length. lateWaits are the runs with late waiters in which it seemed longest.
 	longestIdle time.Duration
 	lateWaits   []witness
+	// lateOverlap is the longest overlap of a run with late waiters.
+	lateOverlap lateOverlap
 	// badControls wait for the end of the row, see creditControls. failsPlainly then says that the lock is bad in plain
 	// contention, so that no cell of it is good.
 	badControls  []badControl
@@ -73,6 +75,8 @@ type triedCase struct {
 	// origin is the column that has the case. Only a control can come from another one.
 	origin    string
 	isControl bool
+	// punctualOverlap is the longest of its runs in which nobody was late.
+	punctualOverlap time.Duration
 }
 
 type witness struct {
@@ -127,6 +131,7 @@ func (c *cell) add(tried *triedCase, of cases.Case, seed uint64, r *trial.Result
 	c.count(r)
 	tried.count(r)
 	w := witness{Case: of, Result: r, origin: tried.origin, group: tried.group, seed: seed}
+	c.noteOverlap(tried, w)
 	for _, shown := range resultsToShow(r) {
 		c.sample(shown, w)
 		all := append(slices.Clone(c.witnesses[shown]), w)

@@ -11,7 +11,7 @@ import (
 )
 
 // Waiters oversleep to make the search cheap. The last stage of a cell repeats what people will read, its
-// counterexamples and its costs, with waiters that are on time.
+// counterexamples, its longest overlap and its costs, with waiters that are on time.
 
 // mostTracedSteps bounds a counterexample with punctual waiters. A waiter that spins would fill megabytes of its trace,
 // so the run in which it oversleeps is saved then.
@@ -24,6 +24,45 @@ func (s *schedule) repeatOnTime(c *cell) {
 	// A lock that counts its lease from its first attempt gives up only because it overslept.
 	s.repeatWitness(c, resultGivesUp, 0, c.forgetGivingUp)
 	s.repeatWait(c, 0)
+	s.repeatOverlap(c)
+}
+
+// lateOverlap is a run with late waiters, whose overlap began later than it would have.
+type lateOverlap struct {
+	witness
+
+	tried *triedCase
+}
+
+func (c *cell) noteOverlap(tried *triedCase, w witness) {
+	if !w.Counts || w.LongestOverlap == 0 {
+		return
+	} else if !w.Overslept {
+		tried.punctualOverlap = max(tried.punctualOverlap, w.LongestOverlap)
+		return
+	}
+	old := c.lateOverlap
+	if old.tried == nil || cmp.Or(cmp.Compare(old.LongestOverlap, w.LongestOverlap), simplerFirst(w, old.witness)) < 0 {
+		c.lateOverlap = lateOverlap{w, tried}
+	}
+}
+
+// repeatOverlap measures the longest overlap again. Its length stays if it occurs only with late waiters.
+func (s *schedule) repeatOverlap(c *cell) {
+	late := c.lateOverlap
+	if late.tried == nil || late.LongestOverlap < c.longestOverlap {
+		return
+	}
+	s.runOnTime(c, late.Case, late.seed, func(punctual *trial.Result) {
+		if !punctual.Counts || punctual.LongestOverlap == 0 {
+			return
+		}
+		late.tried.longestOverlap = max(late.tried.punctualOverlap, punctual.LongestOverlap)
+		c.longestOverlap = 0
+		for _, tried := range c.cases() {
+			c.longestOverlap = max(c.longestOverlap, tried.longestOverlap)
+		}
+	})
 }
 
 func (s *schedule) repeatWitnesses(c *cell) {
