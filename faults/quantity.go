@@ -44,7 +44,10 @@ var (
 		such: "a signed duration such as +2s", least: -maxDuration, most: maxDuration, duration: true, signed: true,
 	}
 	// rate is parts per million, from half speed to double speed. A clock that stands still is no clock.
-	rate = measure{such: "a rate such as +200ppm", least: -500_000, most: 1_000_000, signed: true, after: "ppm"}
+	rate = measure{
+		such: "whole parts per million such as +200ppm or +0.02%", least: -500_000, most: 1_000_000, signed: true,
+		after: quantity.PPM,
+	}
 	// count is what a signed 32-bit counter can show.
 	count = measure{such: "a number such as 2147483640", least: -1 << 31, most: 1<<31 - 1}
 	// ordinal counts from one.
@@ -55,6 +58,11 @@ func (q measure) parse(text string) (int64, bool) {
 	if q.duration {
 		d, err := quantity.ParseDuration(text)
 		return int64(d), err == nil
+	}
+	if percent, isPercent := strings.CutSuffix(text, quantity.Percent); isPercent && q.after == quantity.PPM {
+		const billionthsPerPPM = quantity.Billion / 10_000
+		value, ok := quantity.ParseBillionths(percent)
+		return value / billionthsPerPPM, ok && value%billionthsPerPPM == 0
 	}
 	text, begins := strings.CutPrefix(text, q.before)
 	text, ends := strings.CutSuffix(strings.ToLower(text), q.after)
