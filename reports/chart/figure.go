@@ -57,6 +57,7 @@ type Figure struct {
 	series  []series  // each lies on those before it
 	faults  []fault
 	diagram diagram // drawn in place of axes and series; nil = there is none
+	detail  *Figure // a second panel below the plot, whose height is part of the figure's; nil = there is none
 	loose   annotations
 	scale   *colorBar // nil = there is none
 	caption string
@@ -234,6 +235,12 @@ func (f *Figure) draw(canvas vg.Canvas) {
 
 // drawBody draws the title and the plot or diagram.
 func (f *Figure) drawBody(c draw.Canvas) {
+	if f.detail != nil {
+		detail := *f.detail
+		detail.paper = f.paper
+		detail.drawBody(draw.Crop(c, 0, 0, 0, detail.height-margin-c.Size().Y))
+		c = draw.Crop(c, 0, 0, detail.height, 0)
+	}
 	if f.diagram == nil {
 		if f.title == "" { // gonum/plot leaves the room for the labels of faults only below a title
 			c = draw.Crop(c, 0, 0, 0, -labelHeight*vg.Length(f.labelRows()))

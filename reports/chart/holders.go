@@ -59,6 +59,12 @@ func HolderPlot(tl *checker.Timeline, violation *checker.Violation) (*Figure, er
 	}
 	f.series = d.series(f.y, words)
 	f.addFaults(d.faults)
+	if violation != nil {
+		f.detail = d.enlarged(f, words)
+	}
+	if f.detail != nil {
+		f.height += f.detail.height
+	}
 	return f, nil
 }
 
@@ -143,21 +149,48 @@ func (d *holding) series(y axis, words holdWords) []series {
 	all := marked(away, during, without)
 	for _, layer := range [][]series{hold, lease, over} {
 		if marks := marked(layer[:len(clients)]...); len(marks) > 0 {
-			all = append(append(all, marks...), layer[len(clients)]) // which explains them
+			const mostColours = 3
+			explanation := layer[len(clients)]
+			explanation.parts = marks[:min(len(marks), mostColours)]
+			all = append(append(all, marks...), explanation)
 		}
 	}
 	return append(all, marked(*swaps[overExpired], *swaps[overValid], *swaps[overNothing], crash)...)
 }
 
-// eachClient is a kind of mark in the colour of each client. What it means is explained once, in grey, by the last one.
+// eachClient is a kind of mark in the colour of each client. The last series has no marks, and explains them.
 func eachClient(meaning string, mark func(color.NRGBA) series) []series {
 	var all []series
 	for _, c := range clients {
 		all = append(all, mark(c))
 	}
-	explained := mark(grey)
-	explained.name = meaning
-	return append(all, explained)
+	return append(all, series{name: meaning})
+}
+
+// enlarged returns a second panel around the longest overlap, if that is too short to be seen well; otherwise nil.
+func (d *holding) enlarged(whole *Figure, words holdWords) *Figure {
+	const leastShare, margin = 20, 3 // of the axis, inverted; in lengths of the overlap
+	var longest mark
+	for _, m := range d.marks {
+		if m.kind == overlap && m.to-m.from > longest.to-longest.from {
+			longest = m
+		}
+	}
+	length := longest.to - longest.from
+	if length == 0 || length >= (d.to-d.from)/leastShare {
+		return nil
+	}
+	near := &holding{
+		c: d.c, machines: d.machines, from: max(longest.from-margin*length, d.from), to: min(longest.to+margin*length, d.to),
+	}
+	for _, m := range d.marks {
+		near.add(m)
+	}
+	x := whole.x
+	x.label, x.low, x.high = x.label+", enlarged around the overlap", near.from.Seconds(), near.to.Seconds()
+	return &Figure{
+		x: x, y: whole.y, series: near.series(whole.y, words), height: 50 + 22*vg.Length(len(d.machines)),
+	}
 }
 
 // marked leaves out series without marks.

@@ -80,6 +80,9 @@ type series struct {
 	line    draw.LineStyle
 	dot     draw.GlyphStyle
 
+	// parts stand side by side in the legend, for a mark that comes in several colours.
+	parts []series
+
 	caps       vg.Length   // half the width of the caps at the ends of error bars
 	horizontal bool        // of error bars
 	uncapped   plotter.XYs // the ends at which a bar was cut
@@ -156,6 +159,12 @@ func (s *series) drawCap(c *draw.Canvas, at vg.Point) {
 // swatch is the mark in the legend.
 func (s *series) swatch(c *draw.Canvas, r vg.Rectangle) {
 	middle := vg.Point{X: (r.Min.X + r.Max.X) / 2, Y: (r.Min.Y + r.Max.Y) / 2}
+	for i := range s.parts {
+		part, width := r, r.Size().X/vg.Length(len(s.parts))
+		part.Min.X = r.Min.X + width*vg.Length(i)
+		part.Max.X = part.Min.X + width
+		s.parts[i].paint(c, part)
+	}
 	if s.fill != nil {
 		s.paint(c, r)
 	} else if s.line.Width > 0 {
