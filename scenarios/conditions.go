@@ -228,3 +228,12 @@ func (s *Scenario) expandServers(templates []faults.Template) ([]faults.Template
 	}
 	return all, nil
 }
+
+// membersOf is expandServers for one fault. A minority without members stays as it is, for a later check to report.
+func (s *Scenario) membersOf(t faults.Template) []faults.Template {
+	members, err := s.expandServers([]faults.Template{t})
+	if err != nil {
+		return []faults.Template{t}
+	}
+	return members
+}

@@ -370,6 +370,13 @@ func readFaults(s *Scenario, value document.Value) ([]faults.Template, error) {
 		place.Column += syntax.Column - 1
 		return nil, document.At(place, fmt.Errorf("fault: %s", syntax.Message))
 	}
+	if err == nil && s.varying {
+		var members []faults.Template
+		for _, t := range all {
+			members = append(members, s.membersOf(t)...)
+		}
+		return members, nil
+	}
 	if err == nil {
 		all, err = s.expandServers(all)
 	}

@@ -289,7 +289,8 @@ func FuzzParse(f *testing.F) {
 
 // sameScenario compares scenarios without where they were read from.
 var sameScenario = cmp.Options{
-	cmpopts.IgnoreFields(Scenario{}, "Source", "Text", "origin", "units"), cmp.AllowUnexported(Step{}),
+	cmpopts.IgnoreFields(Scenario{}, "Source", "Text", "origin", "units", "varying", "variedFaults"),
+	cmp.AllowUnexported(Step{}),
 	cmp.Comparer(func(a, b faults.Template) bool { return a.String() == b.String() }),
 }
 

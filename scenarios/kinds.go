@@ -65,7 +65,7 @@ func (l fitting) forKind(s *Scenario) []*Scenario {
 	dedicated := slices.ContainsFunc(s.needs(), func(need requirement) bool { return need.ofKind })
 	switch {
 	case g.Permits > 1 && (dedicated || s.onlyContends()): // written for two permits
-		all[0] = s.withClients(s.Clients + g.Permits - 2)
+		all[0] = s.withClients(s.Clients+g.Permits-2, s.Programs[Client(s.Clients)])
 	case g.Permits > 1:
 		s.occupy(g.Permits - 1)
 	case !dedicated && s.Warning == "" && s.Threads != SameHandle:

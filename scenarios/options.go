@@ -139,10 +139,12 @@ func (s *Scenario) varyWithServers(lock impl.Entry, values []Variation) (*Scenar
 	if lock.Library { // a user's lock may read a parameter of this name too
 		others = values
 	}
+	s, err = s.derive(func(o *origin) { o.servers = servers })
+	if err != nil {
+		return nil, named(values[i].String(), err)
+	}
 	if s, err = s.Vary(lock.Name, others...); err != nil {
 		return nil, err
 	}
-	s = s.Alone(lock.Name)
-	s.Servers = servers
-	return s, nil
+	return s.Alone(lock.Name), nil
 }

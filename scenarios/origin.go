@@ -1,7 +1,9 @@
 package scenarios
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -18,8 +20,12 @@ type origin struct {
 	lock *fitting
 	// suite names the scenario among those that the suite makes of the file; "" for any other file.
 	suite string
-	// lease replaces the file's, unless it is zero.
-	lease time.Duration
+	// lease, servers and clients replace the file's, unless they are zero.
+	lease            time.Duration
+	servers, clients int
+	// varying leaves the machines that faults name unchecked. VaryFor checks them when all values are set, and only for
+	// the lock that runs.
+	varying bool
 }
 
 // read parses the file. It returns nil for a scenario of the suite that does not apply to the lock.
@@ -28,7 +34,7 @@ func (o origin) read() (*Scenario, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s:%w", o.name, err)
 	}
-	s := &Scenario{Source: o.name, Text: o.source}
+	s := &Scenario{Source: o.name, Text: o.source, varying: o.varying}
 	if o.lock != nil {
 		s.Lease, s.units = o.lock.lease, o.lock.units()
 	}
@@ -45,10 +51,16 @@ func (o origin) read() (*Scenario, error) {
 		case omitted && o.lock != nil:
 			o.lock.supplyServers(s, k.name)
 		}
-		if k.name == "lock" && o.lease != 0 {
-			s.Lease = o.lease
+		switch k.name {
+		case "lock":
+			s.Lease = cmp.Or(o.lease, s.Lease)
+		case "servers":
+			s.Servers = cmp.Or(o.servers, s.Servers)
+		case "clients":
+			s.Clients = cmp.Or(o.clients, s.Clients)
 		}
 	}
+	s.varying = false
 	if s.units = nil; o.suite != "" {
 		o.lock.fit(s)
 		s.Source = s.Name
@@ -69,14 +81,21 @@ func (o origin) reread() (*Scenario, error) {
 	return variants[slices.IndexFunc(variants, func(v *Scenario) bool { return v.Name == o.suite })], nil
 }
 
+// originToVary returns the origin from which the scenario can be read with other values.
+func (s *Scenario) originToVary() origin {
+	o := origin{name: s.Word(), source: s.Text}
+	if s.origin != nil {
+		o = *s.origin
+	} else if s.Text == nil {
+		o.source = s.YAML()
+	}
+	o.varying = true
+	return o
+}
+
 // derive reads the scenario's file again with a changed origin. Keys that were changed in memory keep their values.
 func (s *Scenario) derive(change func(*origin)) (*Scenario, error) {
-	from := origin{name: s.Word(), source: s.Text}
-	if s.origin != nil {
-		from = *s.origin
-	} else if s.Text == nil {
-		from.source = s.YAML()
-	}
+	from := s.originToVary()
 	to := from
 	change(&to)
 	before, err := from.reread()
@@ -90,17 +109,56 @@ func (s *Scenario) derive(change func(*origin)) (*Scenario, error) {
 	if to.lease != from.lease {
 		before.Lease = s.Lease // the new lease also replaces one that was set in memory
 	}
-	merged, err := Parse(s.Word(), writeKeys(func(k key) string {
-		if mine := k.write(s); mine != k.write(before) {
-			return mine
+	if to.servers != from.servers {
+		before.Servers = s.Servers
+	}
+	changed := *s
+	changed.Implementations = s.derivedExpectations(before, after)
+	merged, err := origin{name: s.Word(), varying: true, source: writeKeys(func(k key) string {
+		if k.write(s) != k.write(before) {
+			return k.write(&changed)
 		}
 		return k.write(after)
-	}))
+	})}.read()
 	if err != nil {
 		return nil, err
 	}
 	merged.Source, merged.origin = s.Source, &to
 	return merged, nil
+}
+
+// derivedExpectations merges the key "implementations" by its parts, so that an option that was set in memory does not
+// keep the lock's own faults and other options from following the file.
+func (s *Scenario) derivedExpectations(before, after *Scenario) []Expectation {
+	all := slices.Clone(s.Implementations)
+	for i := range all {
+		e := &all[i]
+		was, _ := before.Expects(e.Implementation)
+		now, _ := after.Expects(e.Implementation)
+		if faultsText("", e.Faults) == faultsText("", was.Faults) {
+			e.Faults = now.Faults
+		}
+		e.Knobs = maps.Clone(e.Knobs)
+		for name, value := range was.Knobs { // order-free: fills a map
+			if own, set := e.Knobs[name]; set && own == value {
+				e.Knobs[name] = now.Knobs[name]
+			}
+		}
+	}
+	return all
+}
+
+// furtherProgram is what an added client does: the file's program for "others", or else that of the last client. The
+// latter also applies if that client's program was changed in memory.
+func (s *Scenario) furtherProgram() Program {
+	last := s.Programs[Client(s.Clients)]
+	o := s.originToVary()
+	o.clients = s.Clients + 1
+	larger, err := o.read()
+	if err != nil || larger.Programs[Client(s.Clients)].String() != last.String() {
+		return last
+	}
+	return larger.Programs[Client(o.clients)]
 }
 
 // withLease is the scenario as if its file stated this lease: what the file gives in leases changes with it.

@@ -122,3 +122,22 @@ func TestParseForSuppliesOnlyOmittedKeys(t *testing.T) {
 		}
 	}
 }
+
+func TestLocksOwnFaultsFollowTheFileBesideAnOption(t *testing.T) {
+	const lock, file = "redis/redlock", `name: own
+clients: 1
+program: {c1: [lock, unlock]}
+faults: crash redis at 1s
+implementations:
+  redis/redlock: {faults: pause server for 2 leases at 1s}
+`
+	s := mustParse(t, file).WithOptions(lock, map[string]string{"retry": "1ms"})
+	s, err := s.VaryFor(impl.Entry{Name: lock, Servers: true}, Variation{VaryServers, "2"}, Variation{VaryLease, "1s"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := "|\n  pause redis1 for 2s at 1s\n  maybe 1/2 pause redis2 for 2s at 1s"
+	if got := faultsText("", s.Faults); got != want || s.Implementations[0].Knobs["retry"] != "1ms" {
+		t.Errorf("the scenario is\n%s", s.YAML())
+	}
+}

@@ -26,6 +26,10 @@ type Scenario struct {
 	origin *origin
 	// units are those of a job or a loop, while its file is read.
 	units map[string]time.Duration
+	// varying is set while its file is read with other values; see origin.varying.
+	varying bool
+	// variedFaults are those that variations have set, in their order.
+	variedFaults []variedFault
 
 	// BlackBox has a built-in lock checked as a user-supplied one is: by its calls and the effects of its requests,
 	// without decoding its data on the server.

@@ -22,7 +22,7 @@ import (
 //   - the name of a lock's option, such as "retry".
 type Quantity string
 
-// The quantities that every scenario has. Further clients do what the last one of the scenario does.
+// The quantities that every scenario has. Further clients run the program of "others", or else the last client's.
 const (
 	VaryClients Quantity = "clients"
 	VaryLease   Quantity = "lease"
@@ -92,22 +92,38 @@ func ParseVariations(text string) ([]Variation, error) {
 	if err := checkLossUnits(all); err != nil {
 		return nil, err
 	}
-	absolute := func(v Variation) bool { return !v.isInLeases() && v.Number() != 0 }
-	if slices.ContainsFunc(all, Variation.isInLeases) && slices.ContainsFunc(all, absolute) {
-		return nil, fmt.Errorf("%s: the values cannot share an axis; give all of them in leases, or none", q)
+	if err := checkOneUnit(all); err != nil {
+		return nil, err
 	}
 	place := Places(all)
 	slices.SortStableFunc(all, func(a, b Variation) int { return cmp.Compare(place(a), place(b)) })
 	return all, nil
 }
 
+// checkOneUnit refuses values that cannot share an axis. Zero fits any unit.
+func checkOneUnit(all []Variation) error {
+	var units []string
+	for _, v := range all {
+		amount, numeric := quantity.ParseAmount(quantity.WithImpliedUnit(v.Value, string(v.Quantity)))
+		if numeric && !amount.IsZero() && !slices.Contains(units, amount.Unit) {
+			units = append(units, amount.Unit)
+		}
+	}
+	for _, unit := range []string{quantity.Leases, quantity.Percent} {
+		if len(units) > 1 && slices.Contains(units, unit) {
+			return fmt.Errorf("%s: the values cannot share an axis; give all of them in %s, or none", all[0].Quantity, unit)
+		}
+	}
+	return nil
+}
+
 // check finds what is wrong with the value in any scenario.
 func (v Variation) check() (err error) {
-	_, _, short := v.Quantity.shortFault()
-	switch _, numeric := v.number(); {
+	form, _, short := v.Quantity.shortFault()
+	switch _, numeric := quantity.ParseAmount(v.Value); {
 	case short && !numeric:
-		err = fmt.Errorf("%s: want durations or whole numbers", v)
-	case short:
+		err = fmt.Errorf("%s: want numbers or durations", v)
+	case short && form.added == "": // only the scenario has the rest of this fault
 	case v.Quantity == VaryLease, v.Quantity == VaryWork, v.Quantity == VaryThink:
 		_, err = v.span(nominalLease)
 	default:
@@ -121,9 +137,8 @@ const nominalLease = time.Second
 
 // isInLeases reports whether the value is a time such as "0.5 leases".
 func (v Variation) isInLeases() bool {
-	text := faults.InLeases(v.Value, nominalLease)
-	_, err := parseSpans(text, quantity.ParseDuration)
-	return err == nil && text != v.Value
+	amount, _ := quantity.ParseAmount(v.Value)
+	return amount.Unit == quantity.Leases
 }
 
 // valueFor is the value as a scenario with this lease has it.
@@ -139,44 +154,33 @@ func (v Variation) String() string { return string(v.Quantity) + "=" + v.Value }
 
 // Number is the value as a number, of nanoseconds if it is a time; of a range, its middle. It is for axes and for
 // order. A word, such as an option's "on", is 0, and a lease counts as a second.
-func (v Variation) Number() int64 {
-	n, _ := v.number()
+func (v Variation) Number() int64 { return v.scaled(1) }
+
+// scaled multiplies the value by a factor, or by a billion if it is a time.
+func (v Variation) scaled(factor int64) int64 {
+	amount, numeric := quantity.ParseAmount(v.Value)
+	if !numeric {
+		return 0
+	}
+	if isTime(amount) {
+		factor = quantity.Billion
+	}
+	n, _ := amount.Times(factor)
 	return n
 }
+
+func isTime(a quantity.Amount) bool { return a.Unit == quantity.Time || a.Unit == quantity.Leases }
 
 // Places returns where each of a quantity's values lies on an axis. That is its Number, or its billionths if one of
 // them is a fraction, as a user's parameter can be.
 func Places(values []Variation) func(Variation) int64 {
 	if !slices.ContainsFunc(values, func(v Variation) bool {
-		_, ok := v.billionths()
-		return ok && strings.ContainsAny(strings.ReplaceAll(v.Value, "..", ""), ". ")
+		amount, numeric := quantity.ParseAmount(v.Value)
+		return numeric && !isTime(amount) && !amount.Middle().IsInt()
 	}) {
 		return Variation.Number
 	}
-	return func(v Variation) int64 {
-		if n, ok := v.billionths(); ok {
-			return n
-		}
-		return v.Number()
-	}
-}
-
-// billionths reads a number or a percentage that may have a fraction. A range counts as its middle.
-func (v Variation) billionths() (int64, bool) {
-	first, second, err := quantity.Ends(strings.NewReplacer(" %", "", "%", "").Replace(v.Value))
-	low, lowOK := quantity.ParseBillionths(first)
-	high, highOK := quantity.ParseBillionths(second)
-	return low + (high-low)/2, err == nil && lowOK && highOK
-}
-
-func (v Variation) number() (n int64, ok bool) {
-	r, err := parseSpans(v.valueFor(nominalLease), func(end string) (time.Duration, error) {
-		if n, err := strconv.ParseInt(strings.TrimSuffix(strings.TrimSuffix(end, "ppm"), "%"), 10, 64); err == nil {
-			return time.Duration(n), nil
-		}
-		return quantity.ParseDuration(end)
-	})
-	return int64(r.Min/2 + r.Max/2 + (r.Min%2+r.Max%2)/2), err == nil
+	return func(v Variation) int64 { return v.scaled(quantity.Billion) }
 }
 
 // span reads the value of a quantity that is a time.
@@ -198,24 +202,28 @@ func (s *Scenario) Vary(implementation string, values ...Variation) (*Scenario, 
 	stage := map[Quantity]int{VaryLease: -2, VaryClients: -1, VaryReaders: 1}
 	values = slices.Clone(values)
 	slices.SortStableFunc(values, func(a, b Variation) int { return stage[a.Quantity] - stage[b.Quantity] })
+	s = new(*s)
+	s.variedFaults = nil
 	for _, v := range values {
 		var err error
-		if v.Quantity, err = v.Quantity.Resolve(s, implementation); err != nil {
-			return nil, err
-		}
 		if _, listed := s.Expects(implementation); !listed && v.Quantity.IsOption() {
 			s = s.Alone(implementation)
 		}
-		if s, err = v.Apply(s); err != nil {
+		if s, err = v.applyFor(s, implementation); err != nil {
 			return nil, err
 		}
+	}
+	if err := checkDistinct(s.variedFaults); err != nil {
+		return nil, err
 	}
 	return s, nil
 }
 
 // Apply returns the scenario varied. What its file gives in leases follows a varied lease, and so does a grace that
 // the file omits. An option is set for each lock that the scenario lists.
-func (v Variation) Apply(s *Scenario) (*Scenario, error) {
+func (v Variation) Apply(s *Scenario) (*Scenario, error) { return v.applyFor(s, "") }
+
+func (v Variation) applyFor(s *Scenario, implementation string) (*Scenario, error) {
 	if s.Cases != "" {
 		return nil, fmt.Errorf("%s: each seed of %s draws its own workload; choose another scenario", v, s.Name)
 	}
@@ -225,7 +233,7 @@ func (v Variation) Apply(s *Scenario) (*Scenario, error) {
 		if err != nil || n < 1 || n > mostClients {
 			return nil, fmt.Errorf("%s: want numbers from 1 to %d", v, mostClients)
 		}
-		return s.withClients(n), nil
+		return s.withClients(n, s.furtherProgram()), nil
 	case VaryPermits, VaryReaders:
 		return v.withKind(s)
 	case VaryLease, VaryLatency, VaryWork, VaryThink:
@@ -234,7 +242,7 @@ func (v Variation) Apply(s *Scenario) (*Scenario, error) {
 	if v.Quantity.IsOption() {
 		return v.withOption(s)
 	}
-	return v.withFault(s)
+	return v.withFault(s, implementation)
 }
 
 func (v Variation) withSpan(s *Scenario) (*Scenario, error) {
@@ -287,8 +295,8 @@ func (v Variation) withOption(s *Scenario) (*Scenario, error) {
 	return &varied, nil
 }
 
-// withClients is the scenario with another number of clients.
-func (s *Scenario) withClients(clients int) *Scenario {
+// withClients is the scenario with another number of clients. Those that it adds run the further program.
+func (s *Scenario) withClients(clients int, further Program) *Scenario {
 	varied := *s
 	varied.Clients, varied.Programs = clients, map[string]Program{}
 	for i := 1; i <= clients; i++ {
@@ -296,7 +304,7 @@ func (s *Scenario) withClients(clients int) *Scenario {
 			varied.Programs[name] = s.Programs[name]
 		}
 		if i > s.Clients {
-			varied.Programs[Client(i)] = s.Programs[Client(s.Clients)]
+			varied.Programs[Client(i)] = further
 		}
 	}
 	return &varied

@@ -46,6 +46,8 @@ func TestVariedFaultsTakeTheValuesOfAScenario(t *testing.T) {
 		"skew c1=7ms":                          {"clock c1 offset -7ms"},
 		"clock c1 offset +?=-7ms,7ms":          {"clock c1 offset -7ms", "clock c1 offset +7ms"},
 		"drift c2=100..300ppm,-200ppm":         {"clock c2 drift -200ppm", "clock c2 drift +100ppm..+300ppm"},
+		"drift c2=0.02%,-1 %":                  {"clock c2 drift -10000ppm", "clock c2 drift +200ppm"},
+		"clock c2 drift +?ppm=10..20%":         {"clock c2 drift +100000ppm..+200000ppm"},
 		"pause c2 for ? at 1 lease=2 leases":   {"pause c2 for 400ms at 200ms"},
 		"pause c2 for ? leases at 1s=1.5,0.25": {"pause c2 for 50ms at 1s", "pause c2 for 300ms at 1s"},
 	} {
@@ -88,6 +90,9 @@ func TestImpossibleVariationsNameWhatWasMeant(t *testing.T) {
 		"skew c1=-1s":          `vary "clock c1 offset +?`,
 		"work=1ms,1 lease":     "all of them in leases, or none",
 		"lease=2 leases":       "want durations above zero",
+		"drift c1=50,1%":       "all of them in %, or none",
+		"drift c1=0.00001%":    "whole parts per million",
+		"skew minority=1s":     "needs at least three servers",
 		"work=-1ms":            "want durations",
 	} {
 		if _, err := varyText(t, text); err == nil || !strings.Contains(err.Error(), want) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // varied stands for the number of a fault.
@@ -40,12 +41,16 @@ func (q Quantity) Resolve(s *Scenario, implementation string) (Quantity, error) 
 	if !short {
 		return q, nil
 	}
+	// The scenario's groups are resolved, and the first member of one has the odds that the file gives it.
+	members := s.membersOf(faults.Fixed(faults.Fault{Kind: form.kind, Node: faults.NodeRef(node)}))
+	machine := members[0].Low().Node
 	e, _ := s.Expects(implementation)
 	for _, template := range s.FaultsFor(e) {
-		if low := template.Low(); low.Kind != form.kind || string(low.Node) != node {
+		if low := template.Low(); low.Kind != form.kind || low.Node != machine {
 			continue
 		}
-		words := strings.Fields(template.Certain().String())
+		words := strings.Fields(template.String())
+		words[slices.Index(words, string(machine))] = node
 		i := slices.Index(words, form.before) + 1
 		if words[i] = strings.TrimRight(words[i][:1], "0123456789") + varied; form.kind == faults.ClockDrift {
 			words[i] += "ppm"
@@ -72,106 +77,91 @@ func (v Variation) FaultWithLease(lease time.Duration) (fault faults.Template, a
 		return fault, false, fmt.Errorf("%q: want a fault with ? for its number, such as %q", v.Quantity,
 			"pause c1 for ? at 2s")
 	}
-	value := v.Value
-	for _, unit := range []string{"ppm", "%"} {
-		if strings.HasPrefix(after, unit) {
-			value = strings.TrimSuffix(value, unit)
-		}
-	}
-	if strings.IndexAny(value, "+-") == 0 {
+	if strings.IndexAny(v.Value, "+-") == 0 {
 		if start, behind := strings.CutSuffix(before, "-"); behind {
 			return fault, false, fmt.Errorf("%s: the fault has a minus sign already; for values with a sign, vary %q", v,
 				start+"+"+varied+after)
 		}
 		before = strings.TrimSuffix(before, "+")
 	}
-	parse := func(size string) (faults.Template, error) {
-		return faults.ParseTemplate(faults.InLeases(before+size+after, lease))
+	amount, numeric := quantity.ParseAmount(v.Value)
+	if amount.Unit != "" { // a value's own unit takes the place of the fault's
+		_, after = quantity.CutUnit(after)
 	}
-	fault, err = parse(value)
-	n, numeric := v.number()
-	if !numeric && (strings.HasPrefix(after, " lease") || fault.Low().Kind == faults.Drop) {
-		n, numeric = v.billionths()
-	}
+	fault, err = faults.ParseTemplate(faults.InLeases(before+v.Value+after, lease))
 	switch {
 	case err == nil && !numeric:
-		return fault, false, fmt.Errorf("%s: want whole numbers or durations", v)
+		return fault, false, fmt.Errorf("%s: want numbers or durations", v)
 	case err == nil:
 		return fault, fault.Low().Kind == faults.Drop && fault.High().Count == 0, nil
-	case numeric && n == 0:
-		for _, size := range []string{"1s", "1", "1ppm"} {
-			if like, err := parse(size); err == nil {
-				return like, true, nil
-			}
+	case numeric && amount.IsZero():
+		if samples := v.Quantity.samples(lease); len(samples) > 0 {
+			return samples[0], true, nil
 		}
 	}
 	return fault, false, fmt.Errorf("%s: with %s it is not a valid fault: %w", v.Quantity, v.Value, err)
 }
 
-// withFault is the scenario with a fault of this size, or without it if the size is zero. It takes the place of those
-// that differ in nothing but their numbers, or is added.
-func (v Variation) withFault(s *Scenario) (*Scenario, error) {
-	q, err := ParseQuantity(string(v.Quantity))
-	if err == nil {
-		v.Quantity, err = q.Resolve(s, "")
-	}
-	if err != nil {
-		return nil, err
-	}
-	fault, absent, err := v.FaultWithLease(s.Lease)
-	if err != nil {
-		return nil, err
-	}
-	replace := func(all []faults.Template) []faults.Template {
-		kept, place := v.Quantity.without(all, fault)
-		if absent {
-			return kept
+// samples returns the fault with several values for its ?, whatever kind of number that is.
+func (q Quantity) samples(lease time.Duration) (valid []faults.Template) {
+	for _, value := range []string{"1s", "2s", "1ns", "1", "2", "1000", "1%", "2%", "1/2"} {
+		fault, err := faults.ParseTemplate(faults.InLeases(strings.Replace(string(q), varied, value, 1), lease))
+		if err == nil {
+			valid = append(valid, fault)
 		}
-		return slices.Insert(kept, place, fault)
 	}
+	return valid
+}
+
+// variedNumber returns the index of the ? among the normalized numbers of the fault; -1 if it is in the odds.
+func (q Quantity) variedNumber(fault faults.Template, lease time.Duration) int {
+	numbers := normalized(fault).numbers
+	for _, sample := range q.samples(lease) {
+		others := normalized(sample).numbers
+		for i := range min(len(numbers), len(others)) {
+			if numbers[i] != others[i] {
+				return i
+			}
+		}
+	}
+	return -1
+}
+
+// withFault is the scenario with a fault of this size, or without it if the size is zero. A short name stands for the
+// fault that the scenario has for the lock.
+func (v Variation) withFault(s *Scenario, implementation string) (*Scenario, error) {
+	name := v.Quantity
+	q, err := ParseQuantity(string(name))
+	if err == nil {
+		v.Quantity, err = q.Resolve(s, implementation)
+	}
+	if err != nil {
+		return nil, err
+	}
+	template, absent, err := v.FaultWithLease(s.Lease)
+	if err != nil {
+		return nil, err
+	}
+	fault := variedFault{name, s.membersOf(template), v.Quantity.variedNumber(template, s.Lease), absent}
 	with := *s
-	with.Faults, with.Implementations = replace(s.Faults), slices.Clone(s.Implementations)
+	with.Faults, with.Implementations = fault.writtenInto(s.Faults), slices.Clone(s.Implementations)
+	with.variedFaults = append(slices.Clone(s.variedFaults), fault)
 	for i := range with.Implementations {
 		if own := &with.Implementations[i]; own.Faults != nil {
-			own.Faults = replace(own.Faults)
+			own.Faults = fault.writtenInto(own.Faults)
 		}
 	}
 	return &with, nil
 }
 
-// without removes the faults that the varied one replaces, and returns the place for it. Those are the ones with the
-// same text around the ?, or else the first that differs only in its numbers.
-func (q Quantity) without(all []faults.Template, fault faults.Template) (kept []faults.Template, place int) {
-	before, after, _ := strings.Cut(string(q), varied)
-	sameText := func(t faults.Template) bool {
-		text := t.String()
-		if low := t.Low(); low.Kind == faults.Drop { // the text of one on all links is a part of any other's
-			return sameButSize(t, fault)
-		}
-		return strings.Contains(text, before) && strings.HasSuffix(text, after) // "maybe 1/2" may stand in front
-	}
-	kept = slices.Clone(all)
-	if place = slices.IndexFunc(all, sameText); place >= 0 {
-		return slices.DeleteFunc(kept, sameText), place
-	}
-	if place = slices.IndexFunc(all, func(t faults.Template) bool { return sameButSize(t, fault) }); place >= 0 {
-		return slices.Delete(kept, place, place+1), place
-	}
-	return kept, len(all)
-}
-
-// sameButSize reports whether two faults have one kind, target and trigger. Their times must overlap.
-func sameButSize(first, second faults.Template) bool {
-	a, b := first.Low(), second.Low()
-	if a.Kind != b.Kind || a.Node != b.Node || a.Link != b.Link || a.Path != b.Path || len(a.When) != len(b.When) {
-		return false
-	}
-	for i, x := range a.When {
-		y := b.When[i]
-		if x.Moment != y.Moment || x.Node != y.Node || x.Command != y.Command || x.Previous != y.Previous ||
-			x.Call != y.Call || x.At > second.High().When[i].At || y.At > first.High().When[i].At {
-			return false
+// checkDistinct refuses varied faults of which a later one replaces an earlier one.
+func checkDistinct(all []variedFault) error {
+	for i, later := range all {
+		for _, earlier := range all[:i] {
+			if len(later.replaces(earlier.members)) > 0 {
+				return fmt.Errorf("%q and %q: they are the same fault; want two that differ", earlier.name, later.name)
+			}
 		}
 	}
-	return true
+	return nil
 }

@@ -121,11 +121,11 @@ func durationsOf(label string, all []pooled) axis {
 // handoffPlot draws how long handoffs took.
 func handoffPlot(samples []Sample) (*Figure, error) {
 	all := pool(samples, (*measure.Run).HandOverTimes, handoffPercentiles...)
-	return handoffs(&Figure{title: seriesTitle("Handoff time", samples), note: sharesNote(all, "handoff")}, all)
+	return handoffs(&Figure{title: seriesTitle("Handoff time", samples), note: sharesNote(all, "handoff")}, all, "")
 }
 
 // handoffs draws a row with a box for each lock.
-func handoffs(f *Figure, all []pooled) (*Figure, error) {
+func handoffs(f *Figure, all []pooled, scale Scale) (*Figure, error) {
 	if total(all) == 0 {
 		return nil, errors.New("there was no handoff: no hold ended while a client waited")
 	}
@@ -133,7 +133,7 @@ func handoffs(f *Figure, all []pooled) (*Figure, error) {
 	boxes := series{name: "quartiles", fill: paleGrey, line: whiskers.line}
 	medians := series{name: "median", line: draw.LineStyle{Color: black, Width: 2.5}}
 	extremes := series{name: "minimum and maximum", dot: circle(grey, 1.75)}
-	f.x, f.rows = durationsOf("handoff time", all), handoffRows(all)
+	f.x, f.rows = boxAxis("handoff time", all), handoffRows(all)
 	intervals, bars := intervalBars{figure: f}, intervalSeries(grey)
 	var names, counts []string
 	for i, d := range all {
@@ -151,6 +151,11 @@ func handoffs(f *Figure, all []pooled) (*Figure, error) {
 		medians.lines = append(medians.lines, plotter.XYs{{X: at(500), Y: y - 0.18}, {X: at(500), Y: y + 0.18}})
 		extremes.dots = append(extremes.dots, plotter.XY{X: at(0), Y: y}, plotter.XY{X: at(1000), Y: y})
 	}
+	if scale == Linear {
+		f.x = f.x.on(Linear)
+		f.x.label = "handoff time"
+	}
+	beyond := f.confine(&extremes)
 	f.y, f.height = laneAxis(names, counts...), frameHeight+38*vg.Length(max(len(all), 2))
 	f.leastHeight = frameHeight + f.y.lanesHeight()
 	if intervals.drawn > 0 {
@@ -159,7 +164,55 @@ func handoffs(f *Figure, all []pooled) (*Figure, error) {
 	f.series = []series{whiskers, boxes, medians, extremes, bars}
 	f.caption = "From the end of a hold to the next grant, while a client waits." + f.caption
 	intervals.explain(all)
+	if beyond {
+		const note = " An extreme beyond the axis stands at its edge, with its value in brackets."
+		f.loose.around, f.caption, f.note = f.series, f.caption+note, f.note+note
+	}
 	return f, nil
+}
+
+// boxAxis is a logarithmic axis for the whiskers of some locks. It also covers each extreme that lies within half their
+// span of them; a farther one would squeeze the boxes.
+func boxAxis(label string, all []pooled) axis {
+	low, high := math.Inf(1), 0.0
+	var extremes []float64
+	for _, d := range all {
+		if d.n > 0 {
+			low, high = min(low, onAxis(d.Quantile(50))), max(high, onAxis(d.Quantile(950)))
+			extremes = append(extremes, onAxis(d.Quantile(0)), onAxis(d.Quantile(1000)))
+		}
+	}
+	reach := math.Sqrt(high / low)
+	from, to := low/reach, high*reach
+	for _, extreme := range extremes {
+		if from == to || extreme >= from && extreme <= to {
+			low, high = min(low, extreme), max(high, extreme)
+		}
+	}
+	x := durationAxis(label, 0, 0)
+	room := max(1.001, math.Pow(high/low, 0.08))
+	if high == low {
+		room = 1.25
+	}
+	x.low, x.high = low/room, high*room
+	return x
+}
+
+// confine moves the dots that lie beyond the axis of time to its edge, with a label. It reports whether any do.
+func (f *Figure) confine(s *series) bool {
+	for i, dot := range s.dots {
+		s.dots[i].X = f.x.confined(dot.X)
+		if s.dots[i] == dot {
+			continue
+		}
+		text := durationLabel(rounded(dot.X, 2))
+		if dot.X == onAxis(0) {
+			text = "up to " + text
+		}
+		label := looseLabel{at: s.dots[i], text: "[" + text + "]", color: grey, clearance: 3}
+		f.loose.labels = append(f.loose.labels, label)
+	}
+	return len(f.loose.labels) > 0
 }
 
 func handoffRows(all []pooled) [][]string {

@@ -29,6 +29,10 @@ type Phase struct {
 	FractionalX, FractionalY bool
 	// PercentX and PercentY say that they are billionths of a percent.
 	PercentX, PercentY bool
+	// UnitX and UnitY name the unit of values that are no durations, such as "ppm" or "leases".
+	UnitX, UnitY string
+
+	curves []phaseCurve
 }
 
 // PhaseAxis is a quantity that is varied.
@@ -62,11 +66,49 @@ type Probe struct {
 type variedAxis struct {
 	PhaseAxis
 
-	fractional, percent bool
+	fractional bool
+	unit       string
 }
 
-func (p *Phase) x() variedAxis { return variedAxis{p.X, p.FractionalX, p.PercentX} }
-func (p *Phase) y() variedAxis { return variedAxis{p.Y, p.FractionalY, p.PercentY} }
+func newVariedAxis(a PhaseAxis, fractional, percent bool, unit string) variedAxis {
+	if a.Duration {
+		unit = quantity.Time
+	} else if percent {
+		unit = quantity.Percent
+	}
+	return variedAxis{a, fractional, unit}
+}
+
+func (p *Phase) x() variedAxis { return newVariedAxis(p.X, p.FractionalX, p.PercentX, p.UnitX) }
+func (p *Phase) y() variedAxis { return newVariedAxis(p.Y, p.FractionalY, p.PercentY, p.UnitY) }
+
+// words names the quantity.
+func (a variedAxis) words() string {
+	if a.unit == quantity.Percent {
+		return lossWords(quantityWords(a.Name))
+	}
+	return quantityWords(a.Name)
+}
+
+// label names the quantity with its unit. The axis of a probability shows only the varied part of it.
+func (a variedAxis) label() string {
+	unit := a.unit
+	if odds := variedOdds.FindStringSubmatch(a.Name); odds != nil {
+		unit = "N in " + strings.Replace(odds[1], "?", "N", 1)
+	}
+	if unit == "N in N/100" {
+		unit = quantity.Percent
+	}
+	return axisLabel(a.words(), unit, "")
+}
+
+// withUnit is a value as a scenario has it.
+func (a variedAxis) withUnit(value int64) string {
+	if a.Duration {
+		return quantity.Literal(time.Duration(value))
+	}
+	return fullValue(a.Name, quantity.WithUnit(a.text(value), a.unit))
+}
 
 func (a variedAxis) number(value int64) float64 {
 	if a.Duration || a.fractional {
@@ -88,18 +130,13 @@ func (a variedAxis) text(value int64) string {
 // axis covers the values, with half their mean distance on both sides.
 func (a variedAxis) axis(values []int64) (covering axis, half float64) {
 	values = slices.Compact(slices.Sorted(slices.Values(values)))
-	low, high, label := a.number(values[0]), a.number(values[len(values)-1]), variedFaultWords(a.Name)
-	if a.Duration {
-		label += " (s)"
-	} else if a.percent {
-		label = lossWords(label) + " (%)"
-	}
+	low, high := a.number(values[0]), a.number(values[len(values)-1])
 	half = cmp.Or((high-low)/float64(max(len(values)-1, 1)), 1) / 2
 	ticks := decimals
 	if !a.Duration && !a.fractional {
 		ticks = wholeNumbers
 	}
-	return axis{label: label, low: low - half, high: high + half, ticks: ticks}, half
+	return axis{label: a.label(), low: low - half, high: high + half, ticks: ticks}, half
 }
 
 // ThresholdPlot draws the values that a bisection tried, in ascending order, by their result.
@@ -114,6 +151,7 @@ type Threshold struct {
 	Fractional bool    // the values are billionths
 	Probes     []Probe // in ascending order
 	Percent    bool    // the values are billionths of a percent
+	Unit       string  // of values that are no durations, such as "ppm" or "leases"
 }
 
 // edge returns the violation that is nearest to the safe end of the range, or -1, and its name.
@@ -129,7 +167,7 @@ func (t *Threshold) edge() (index int, name string) {
 
 // Figure draws the values by their result.
 func (t *Threshold) Figure() (*Figure, error) {
-	x, probes := variedAxis{t.X, t.Fractional, t.Percent}, t.Probes
+	x, probes := newVariedAxis(t.X, t.Fractional, t.Percent, t.Unit), t.Probes
 	if len(probes) == 0 {
 		return nil, errors.New("no value was tried")
 	}
@@ -148,10 +186,8 @@ func (t *Threshold) Figure() (*Figure, error) {
 	edge, edgeName := t.edge()
 	for i, p := range probes {
 		value, seed, at := x.text(p.Value), "", x.number(p.Value)
-		if x.Duration {
-			value = quantity.Literal(time.Duration(p.Value))
-		} else if x.percent {
-			value += "%"
+		if x.Duration || x.fractional { // the CSV has whole numbers without their unit
+			value = x.withUnit(p.Value)
 		}
 		if p.Broke {
 			seed = strconv.FormatUint(p.Seed, 10)
@@ -161,7 +197,8 @@ func (t *Threshold) Figure() (*Figure, error) {
 		}
 		if i == edge {
 			f.series = append(f.series, series{
-				name: edgeName + valueWords(value), line: draw.LineStyle{Color: vermillion, Width: 1.5, Dashes: curve(1).Dashes},
+				name:  edgeName + spacedUnit.Replace(valueWords(x.withUnit(p.Value))),
+				line:  draw.LineStyle{Color: vermillion, Width: 1.5, Dashes: curve(1).Dashes},
 				lines: []plotter.XYs{{{X: at, Y: f.y.low}, {X: at, Y: f.y.high}}},
 			})
 		}
@@ -176,6 +213,8 @@ func (t *Threshold) Figure() (*Figure, error) {
 		"run") + " per value." + unseenRate("value", unseen)
 	return f, nil
 }
+
+var spacedUnit = strings.NewReplacer(quantity.Percent, " %", quantity.PPM, " ppm")
 
 // probeResults are the rows of a threshold plot.
 var probeResults = []string{"violation", "no violation", "not exercised"}
@@ -251,9 +290,7 @@ func PhasePlot(phase *Phase) (*Figure, error) {
 	}
 	f.caption = phase.runsNote() + unseenRate("cell", unseen)
 	f.note = f.caption
-	if phase.Predicted != nil {
-		f.series = append(f.series, phase.prediction(x, y))
-	}
+	phase.drawPredictions(f)
 	return f, nil
 }
 
@@ -271,18 +308,4 @@ func (p *Phase) runsNote() string {
 			" in which the checker did not give up"
 	}
 	return note + "."
-}
-
-// prediction is the predicted threshold, clipped to the axes.
-func (p *Phase) prediction(x, y axis) series {
-	formula := strings.Replace(p.Predicted.Formula, p.X.Name, variedFaultWords(p.X.Name), 1)
-	line := series{
-		name: "predicted: " + formula, line: draw.LineStyle{Color: black, Width: 1.6, Dashes: []vg.Length{6, 4}},
-	}
-	slope, offset := p.x().number(p.Predicted.Factor)/p.y().number(1), p.x().number(p.Predicted.Offset)
-	left, right := (x.low-offset)/slope, (x.high-offset)/slope // infinite for a vertical line
-	if from, to := max(y.low, min(left, right)), min(y.high, max(left, right)); from < to {
-		line.lines = []plotter.XYs{{{X: slope*from + offset, Y: from}, {X: slope*to + offset, Y: to}}}
-	}
-	return line
 }

@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -198,31 +199,36 @@ func variedFaultWords(text string) string {
 	if words := strings.Fields(text); len(words) == 2 && shortFaults[words[0]] != "" {
 		fault = fmt.Sprintf(shortFaults[words[0]], words[1])
 	}
-	for _, unit := range []string{"s", "", "ppm", "%"} {
-		one, err := faults.ParseTemplate(strings.Replace(fault, "?", "1"+unit, 1))
-		two, again := faults.ParseTemplate(strings.Replace(fault, "?", "2"+unit, 1))
-		if err == nil && again == nil && strings.Contains(fault, "?") {
-			return differenceWords(one.Low(), two.Low())
+	for _, values := range [][2]string{{"1s", "2s"}, {"1", "2"}, {"1%", "2%"}, {"1/2", "1/3"}, {"99", "100"}} {
+		lines := strings.Replace(fault, "?", values[0], 1) + "\n" + strings.Replace(fault, "?", values[1], 1)
+		both, err := faults.ParseTemplates(lines, time.Second)
+		if err == nil && len(both) == 2 && strings.Contains(fault, "?") {
+			return differenceWords(both[0].High(), both[1].High(), variedOdds.MatchString(fault))
 		}
 	}
 	return text
 }
 
-// differenceWords names the number in which two faults differ.
-func differenceWords(one, two faults.Fault) string {
+// differenceWords names the number in which two faults differ, or else their odds.
+func differenceWords(one, two faults.Fault, inOdds bool) string {
 	who, _ := one.Describe("")
 	noun := faultkind.Of(one.Kind).Axis
 	named := noun != ""
 	if !named {
 		noun = fmt.Sprintf("%q fault", one.Kind)
 	}
-	switch noun = machineWords(who) + "'s " + noun; {
+	whose := map[string]string{"network": "the ", "server": "the server's ", "minority": "a minority's "}[who]
+	switch noun = cmp.Or(whose, machineWords(who)+"'s ") + noun; {
+	case inOdds:
+		return "probability of " + noun
 	case one.For != two.For: //nolint:forbidigo // it names a planned quantity, and reads no run
 		return "length of " + noun
 	case !slices.Equal(one.When, two.When) && slices.EqualFunc(one.When, two.When, sameTime):
 		return "occurrence that triggers " + noun
 	case !slices.Equal(one.When, two.When):
 		return "time of " + noun
+	case named && who == "network":
+		return strings.TrimPrefix(noun, "the ")
 	case named:
 		return noun
 	}

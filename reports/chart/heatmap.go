@@ -43,7 +43,7 @@ func (t *SweepTotals) HeatMaps() (all []NamedFigure) {
 		whole, _ := newSweep(t, h.kind) // it has the same runs
 		least, most := math.Inf(1), 0.0 // all locks share one scale
 		shown := whole.only(func(c *sweepCell) bool { return !c.setApart })
-		for _, value := range shown.only(whole.scaleSetters(h.kind)).measured(h.point) {
+		for _, value := range shown.only(whole.scaleOfAxes(h.kind)).measured(h.point) {
 			least, most = min(least, value), max(most, value)
 		}
 		for _, lock := range t.locks() {
@@ -124,7 +124,7 @@ func (h heat) draw(s *sweep, scale *colorBar) *Figure {
 	scale.name = lock + ": " + h.title
 	f := &Figure{
 		title: scale.name, scale: scale, caption: h.note(s) + "Scenario " + s.first.Scenario + ".",
-		x: ordinalAxis(s.quantityLabel(s.first.Quantity), s.values), y: ordinalAxis(s.quantityLabel(second), rows),
+		x: ordinalAxis(s.valueLabels(s.first.Quantity, s.values)), y: ordinalAxis(s.valueLabels(second, rows)),
 		rows: [][]string{{"implementation", s.first.Quantity, second, h.kind.column, "ci_low", "ci_high", "runs"}},
 	}
 	fewer, intervals := 0, false

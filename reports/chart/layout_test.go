@@ -230,7 +230,7 @@ func TestEveryValueOfAnOrdinalAxisHasItsLabel(t *testing.T) {
 		for i := range n {
 			values = append(values, sweepValue{text: fmt.Sprint(i*i*i, "ms"), number: int64(i * i * i)})
 		}
-		f := &Figure{x: ordinalAxis("skew", values), y: shareAxis("runs")}
+		f := &Figure{x: ordinalAxis(labelsOf("skew", "skew", values)), y: shareAxis("runs")}
 		checkLayout(t, fmt.Sprint(n, " values"), f.ForPaper(85*vg.Millimeter, ""))
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -70,28 +69,37 @@ func (c *sweepCell) variables() (names []string, values []float64) {
 	return names, values
 }
 
-var countedUnit = regexp.MustCompile(`leases?|ppm`)
-
-// numberOf reads a value of a quantity. A range counts as its middle, and a word is NaN.
+// numberOf is a value as a formula counts it; NaN for a word.
 func numberOf(value string) float64 {
-	first, second, err := quantity.Ends(countedUnit.ReplaceAllString(value, ""))
-	low, lowKnown := formula.Number(first)
-	high, highKnown := formula.Number(second)
-	if err != nil || !lowKnown || !highKnown {
+	n, numeric := formula.Number(value)
+	if !numeric {
 		return math.NaN()
 	}
-	return (low + high) / 2
+	return n
+}
+
+// PredictionNames are the names by which labels refer to so many formulas: "predicted", "predicted2" and so on.
+func PredictionNames(formulas int) (names []string) {
+	for i := range formulas {
+		names = append(names, fmt.Sprint("predicted", i+1))
+	}
+	if formulas > 0 {
+		names[0] = "predicted"
+	}
+	return names
 }
 
 // addPredictions gives each formula a curve for each value of the further quantities.
 func (s *sweep) addPredictions(l *lines) {
-	for _, p := range s.predictions {
+	labels := PredictionNames(len(s.predictions))
+	for i, p := range s.predictions {
 		if p.kind != l.kind.name {
 			continue
 		}
+		dashes := curve(1 + (max(len(l.curves), 1)-1+len(l.predicted))%4).Dashes // those that no line has, but never solid
 		drawn := series{
-			name: "predicted: " + p.text,
-			line: draw.LineStyle{Color: black, Width: 0.8, Dashes: curve(len(l.predicted) + 1).Dashes},
+			name: s.label(labels[i], "predicted: "+p.text),
+			line: draw.LineStyle{Color: black, Width: 0.8, Dashes: dashes},
 		}
 		for _, besides := range s.distinct(func(c *sweepCell) string { return c.Besides }) {
 			_, values := (&sweepCell{Besides: besides}).variables()

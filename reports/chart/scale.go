@@ -29,6 +29,8 @@ func ParseScale(text string) (Scale, error) {
 func (s *sweep) scales(k *sweepKind, values []float64) (x, y Scale) {
 	logX, logY := suitsLogarithm(s.values), !slices.ContainsFunc(values, func(v float64) bool { return v <= 0 })
 	switch both := cmp.Or(s.XScale, s.YScale); {
+	case k.share && both == "" && inEqualSteps(s.values):
+		x, y = Linear, Linear
 	case k.share:
 		y = Linear
 	case k.name == holdersKind && both == "": // they are few

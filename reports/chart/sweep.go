@@ -354,7 +354,7 @@ func (s *sweep) pooledOver() string {
 }
 
 func (s *sweep) onlyValue() string {
-	return s.quantityLabel(s.first.Quantity) + " = " + s.values[0].label()
+	return s.quantityLabel(s.first.Quantity) + " = " + s.first.valueLabel()
 }
 
 // measuredLines are those that a plot about one value of the quantity can draw. Stuck runs that are set apart get a

@@ -28,6 +28,11 @@ func (v sweepValue) label() string {
 	return valueWords(v.text)
 }
 
+// valueLabel is the cell's value with its unit.
+func (c *sweepCell) valueLabel() string {
+	return sweepValue{text: fullValue(c.Quantity, c.Value)}.label()
+}
+
 // closest is the least distance between values in rising order.
 func closest(values []sweepValue) float64 {
 	least := math.Inf(1)
@@ -41,6 +46,12 @@ func suitsLogarithm(values []sweepValue) bool {
 	return values[0].number > 0 && closest(values) > 0 && !strings.HasSuffix(values[0].text, "%")
 }
 
+// inEqualSteps reports whether three or more values were chosen for a linear axis.
+func inEqualSteps(values []sweepValue) bool {
+	span := float64(values[len(values)-1].number) - float64(values[0].number)
+	return len(values) > 2 && closest(values)*float64(len(values)-1) == span
+}
+
 // spreadEvenly reports whether a linear axis keeps the values apart.
 func spreadEvenly(values []sweepValue) bool {
 	span := float64(values[len(values)-1].number) - float64(values[0].number)
@@ -49,7 +60,7 @@ func spreadEvenly(values []sweepValue) bool {
 
 // quantityAxis places the values on a scale. By default that is logarithmic if all are above zero, and linear if that
 // keeps them apart. Otherwise they stand at equal distances.
-func quantityAxis(label string, values []sweepValue, scale Scale) (x axis, places []float64) {
+func quantityAxis(labels valueLabels, values []sweepValue, scale Scale) (x axis, places []float64) {
 	first, last := float64(values[0].number), float64(values[len(values)-1].number)
 	for _, v := range values {
 		places = append(places, float64(v.number))
@@ -57,23 +68,29 @@ func quantityAxis(label string, values []sweepValue, scale Scale) (x axis, place
 	switch {
 	case scale != Linear && suitsLogarithm(values):
 		room := max(1.12, math.Pow(last/first, 0.04))
-		x = axis{label: label + " (log scale)", low: first / room, high: last * room, logarithmic: true}
-	case spreadEvenly(values), scale == Linear && last > first && closest(values) > 0:
-		x = axis{label: label, low: first - (last-first)/25, high: last + (last-first)/25}
-	default:
-		if last > first {
-			label += " (not to scale)"
+		x = axis{
+			label: axisLabel(labels.name, labels.unit, "log scale"), low: first / room, high: last * room, logarithmic: true,
 		}
-		return ordinalAxis(label, values), ordinals(len(values))
+	case spreadEvenly(values), scale == Linear && last > first && closest(values) > 0:
+		x = axis{label: axisLabel(labels.name, labels.unit, ""), low: first - (last-first)/25, high: last + (last-first)/25}
+	default:
+		x = ordinalAxis(labels)
+		if last > first {
+			x.label = axisLabel(labels.name, labels.unit, "not to scale")
+		}
+		return x, ordinals(len(values))
 	}
-	x.ticks, x.labelRows = ticksAt(places, values), 2
+	x.ticks, x.labelRows = ticksAt(places, labels.ticks), 1
 	return x, places
 }
 
 // ordinalAxis has the values at 0, 1, 2 and so on. Only its label tells a value, so none is left out.
-func ordinalAxis(label string, values []sweepValue) axis {
-	n := len(values)
-	return axis{label: label, low: -0.5, high: float64(n) - 0.5, ticks: ticksAt(ordinals(n), values), labelRows: n}
+func ordinalAxis(labels valueLabels) axis {
+	n := len(labels.ticks)
+	return axis{
+		label: axisLabel(labels.name, labels.unit, ""), low: -0.5, high: float64(n) - 0.5,
+		ticks: ticksAt(ordinals(n), labels.ticks), labelRows: n,
+	}
 }
 
 func ordinals(n int) (places []float64) {
@@ -83,9 +100,9 @@ func ordinals(n int) (places []float64) {
 	return places
 }
 
-func ticksAt(places []float64, values []sweepValue) (ticks plot.ConstantTicks) {
-	for i, v := range values {
-		ticks = append(ticks, plot.Tick{Value: places[i], Label: fit(v.label(), style(labelSize), 120)})
+func ticksAt(places []float64, labels []string) (ticks plot.ConstantTicks) {
+	for i, label := range labels {
+		ticks = append(ticks, plot.Tick{Value: places[i], Label: fit(label, style(labelSize), 120)})
 	}
 	return ticks
 }
@@ -98,14 +115,25 @@ func (t *SweepTotals) label(name, usual string) string {
 	return usual
 }
 
-func (t *SweepTotals) quantityLabel(quantity string) string {
+// valueLabels words an axis with these values of a quantity.
+func (t *SweepTotals) valueLabels(quantity string, values []sweepValue) valueLabels {
+	return labelsOf(t.quantityLabel(quantity), quantity, values)
+}
+
+// quantityWords names a varied quantity.
+func quantityWords(quantity string) string {
 	usual, known := map[string]string{
 		"latency": "one-way latency", "work": "work per critical section", "think": "think time",
 		"readers": "share of readers",
 	}[quantity]
 	if !known {
-		usual = variedFaultWords(quantity)
+		return variedFaultWords(quantity)
 	}
+	return usual
+}
+
+func (t *SweepTotals) quantityLabel(quantity string) string {
+	usual := quantityWords(quantity)
 	if cmp.Or(t.whole, t).some((*sweepCell).dropsPackets) {
 		usual = lossWords(usual)
 	}
@@ -145,7 +173,7 @@ func furtherQuantities(besides string) iter.Seq2[string, string] {
 func (t *SweepTotals) besidesWords(besides string) string {
 	var parts []string
 	for quantity, value := range furtherQuantities(besides) {
-		parts = append(parts, t.quantityLabel(quantity)+" = "+valueWords(value))
+		parts = append(parts, t.quantityLabel(quantity)+" = "+valueWords(fullValue(quantity, value)))
 	}
 	return strings.Join(parts, ", ")
 }

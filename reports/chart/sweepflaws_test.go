@@ -112,7 +112,7 @@ func TestMarkedPointsSetNoScale(t *testing.T) {
 }
 
 func TestMarkedBarsEndAtTheAxis(t *testing.T) {
-	totals := totalsOf(append(spoiledSweep(func(*measure.SweepRun) {}), spoiledSweep(violating(0, "resource"))...))
+	totals := totalsOf(append(spoiledSweep(violating(80, "lost-wakeup")), spoiledSweep(violating(0, "lost-wakeup"))...))
 	totals.YScale = Linear
 	f := drawnKind(t, throughputKind, totals)
 	isCut := func(s series) bool { return slices.Contains(s.uncapped, plotter.XY{X: 8, Y: f.y.high}) }

@@ -33,7 +33,7 @@ type lines struct {
 	*Figure
 
 	kind      *sweepKind
-	setsScale func(*sweepCell) bool // see scaleSetters
+	setsScale func(*sweepCell) bool // see scaleOfAxes
 	ceiling   float64               // no value can exceed it
 
 	curves         []drawnLine
@@ -79,7 +79,7 @@ func (s *sweep) newLines(k *sweepKind, title string, x, y axis, columns ...strin
 		rows: [][]string{slices.Concat([]string{"implementation", s.first.Quantity, "figure"}, columns, []string{"runs"})},
 	}
 	return &lines{
-		Figure: f, kind: k, setsScale: s.scaleSetters(k), ceiling: cmp.Or(y.high, math.Inf(1)), full: s.full,
+		Figure: f, kind: k, setsScale: s.scaleOfAxes(k), ceiling: cmp.Or(y.high, math.Inf(1)), full: s.full,
 		lack: s.lackOfIntervals(k),
 	}
 }
@@ -87,7 +87,7 @@ func (s *sweep) newLines(k *sweepKind, title string, x, y axis, columns ...strin
 // overQuantity begins a chart over the quantity that was varied, and returns the places of its values.
 func (s *sweep) overQuantity(k *sweepKind, title string, y axis, measured []float64) (*lines, []float64) {
 	xScale, yScale := s.scales(k, measured)
-	x, places := quantityAxis(s.quantityLabel(s.first.Quantity), s.values, xScale)
+	x, places := quantityAxis(s.valueLabels(s.first.Quantity, s.values), s.values, xScale)
 	l := s.newLines(k, title, x, y.on(yScale), k.column, "least", "greatest", "ci_low", "ci_high")
 	l.places = places
 	l.refusedLog = s.XScale == Logarithmic && !l.x.logarithmic || s.YScale == Logarithmic && !l.y.logarithmic
@@ -284,7 +284,7 @@ func (l *lines) legendName(line sweepLine, name string, points []point) string {
 	for _, c := range line.cells {
 		drawn := func(p point) bool { return p.cell == c || p.cell == c.stuckGroup }
 		if c != nil && len(l.kind.flawsOf(c, c.stuckGroup)) > 0 && !slices.ContainsFunc(points, drawn) {
-			values, unmarked = append(values, sweepValue{text: c.Value}.label()), append(unmarked, c, c.stuckGroup)
+			values, unmarked = append(values, c.valueLabel()), append(unmarked, c, c.stuckGroup)
 		}
 	}
 	switch {
@@ -379,7 +379,7 @@ func (l *lines) explain(dodged bool) {
 
 // againstQuantity draws a line for each lock.
 func againstQuantity(s *sweep, k *sweepKind) (*Figure, error) {
-	l, places := s.overQuantity(k, k.title, k.y, s.only(s.scaleSetters(k)).measured(k.point))
+	l, places := s.overQuantity(k, k.title, k.y, s.only(s.scaleOfAxes(k)).measured(k.point))
 	what, nonzero := "", false
 	if l.caption = k.note + meansNote; k.quantile > 0 {
 		l.caption, what = s.percentilesNote(k), fmt.Sprint("p", k.quantile/10)
@@ -422,7 +422,7 @@ func againstThroughput(s *sweep, k *sweepKind) (*Figure, error) {
 		for j := range points {
 			p := &points[j]
 			across := p.cell.Figures[throughputKind]
-			p.x, p.runs, p.label = across.Mean, min(p.runs, across.N), sweepValue{text: p.cell.Value}.label()
+			p.x, p.runs, p.label = across.Mean, min(p.runs, across.N), p.cell.valueLabel()
 			if len(s.lines) > 2 && !endsLine(points, j) && !p.cell.setApart {
 				p.label = "" // among many lines, only the ends have room
 			}
@@ -437,7 +437,7 @@ func againstThroughput(s *sweep, k *sweepKind) (*Figure, error) {
 	l.x.low, l.x.high = max(least-room, 0), most+room
 	var values []string
 	for _, v := range s.values {
-		values = append(values, v.label())
+		values = append(values, sweepValue{text: fullValue(s.first.Quantity, v.text)}.label())
 	}
 	l.caption = fmt.Sprintf("Each line joins %s = %s; points are labelled where there is room. %s",
 		s.quantityLabel(s.first.Quantity), strings.Join(values, ", "), s.percentilesNote(k))
@@ -462,7 +462,8 @@ func waitDistribution(s *sweep, _ *sweepKind) (*Figure, error) {
 }
 
 func handoffDistribution(s *sweep, _ *sweepKind) (*Figure, error) {
-	return handoffs(s.at("Handoff time", func(c *sweepCell) pooled {
+	f, all := s.at("Handoff time", func(c *sweepCell) pooled {
 		return pooled{histogram: &c.Handoffs, factors: c.handoffFactors(), words: c.mark()}
-	}))
+	})
+	return handoffs(f, all, cmp.Or(s.YScale, s.XScale))
 }

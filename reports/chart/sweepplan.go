@@ -232,7 +232,7 @@ func (t *SweepTotals) placeTextWith(g gap, suffix func(*sweepCell) string) strin
 	}
 	var values []string
 	for _, c := range g.points {
-		value := sweepValue{text: c.Value}.label()
+		value := c.valueLabel()
 		if c.Besides != "" {
 			value += " with " + t.besidesWords(c.Besides)
 		}

@@ -187,7 +187,7 @@ func TestHeatMapKeepsARowThatWasNotRun(t *testing.T) {
 	}, 4)
 	f := totals.HeatMaps()[0]
 	texts := drawnTexts(f.Figure)
-	if f.warning == "" || !slices.Contains(texts, "1 s") || !slices.Contains(texts, "no value") {
+	if f.warning == "" || !slices.Contains(texts, "1000") || !slices.Contains(texts, "no value") {
 		t.Errorf("%s shows %q", f.Name, texts)
 	}
 }

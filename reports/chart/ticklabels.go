@@ -51,7 +51,7 @@ func (s spaced) order(ticks int) (order []int) {
 	for i := range ticks {
 		order = append(order, i)
 	}
-	if rows := s.axis.labelRows; rows > 1 && rows < ticks {
+	if rows := s.axis.labelRows; rows > 0 && rows < ticks {
 		return slices.Insert(order[:ticks-1], 1, ticks-1)
 	}
 	return order

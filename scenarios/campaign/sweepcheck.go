@@ -16,7 +16,8 @@ import (
 )
 
 // Check refuses a sweep whose question no run can answer: it counts a bug pattern that none of its locks can show, or
-// varies a fault that always comes too late. The notes name the first value of each fault that the heal cuts short.
+// varies a fault that always comes too late. The notes name the first value of each fault that the heal cuts short,
+// and the similar faults that it does not replace.
 func (s *Sweep) Check() (notes []string, err error) {
 	cells, err := s.plan()
 	if err != nil || len(cells) == 0 {
@@ -34,6 +35,7 @@ func (s *Sweep) Check() (notes []string, err error) {
 		} else if note != "" {
 			notes = append(notes, note)
 		}
+		notes = append(notes, besideNotes(cells, values[0].Quantity)...)
 	}
 	return notes, nil
 }
@@ -43,27 +45,35 @@ type variedFault struct {
 	scenarios.Variation
 
 	template faults.Template
-	index    int // among the faults of the cell's lock
+	indices  []int // among the faults of the cell's lock; a group of servers has several
 }
 
 // variedFaults finds the varied faults in the scenario that the values have made of the entrant's.
 func (e Entrant) variedFaults(varied *scenarios.Scenario, values []scenarios.Variation) (all []variedFault) {
 	expectation, _ := varied.Expects(e.Implementation)
 	for _, v := range values {
-		resolved, err := v.Quantity.Resolve(e.Scenario, e.Implementation)
-		if err != nil {
-			continue
+		var fault variedFault
+		for _, member := range varied.VariedFaults(v.Quantity) {
+			same := func(t faults.Template) bool { return t.String() == member.String() }
+			i := slices.IndexFunc(varied.FaultsFor(expectation), same)
+			if i >= 0 {
+				fault = variedFault{v, member, append(fault.indices, i)}
+			}
 		}
-		fault, absent, err := scenarios.Variation{Quantity: resolved, Value: v.Value}.FaultWithLease(varied.Lease)
-		if err != nil || absent {
-			continue
-		}
-		same := func(t faults.Template) bool { return t.String() == fault.String() }
-		if i := slices.IndexFunc(varied.FaultsFor(expectation), same); i >= 0 {
-			all = append(all, variedFault{v, fault, i})
+		if len(fault.indices) > 0 {
+			all = append(all, fault)
 		}
 	}
 	return all
+}
+
+func besideNotes(cells []sweepCell, q scenarios.Quantity) (notes []string) {
+	for _, c := range cells {
+		if len(notes) == 0 {
+			notes = c.scenario.NotesOnVaried(q, c.lock.Name)
+		}
+	}
+	return notes
 }
 
 // checkHeal compares the faults of one varied quantity with the time at which their scenario ends all faults.
@@ -102,10 +112,11 @@ func checkHeal(cells []sweepCell, q scenarios.Quantity) (note string, err error)
 // missedFault reports whether a run ended without injecting one of the varied faults.
 func (c *sweepCell) missedFault(t *Tally) bool {
 	expectation, _ := c.scenario.Expects(c.lock.Name)
-	if len(t.Faults) != len(c.scenario.FaultsFor(expectation)) { // a fault of "server" has become several
+	if len(t.Faults) != len(c.scenario.FaultsFor(expectation)) {
 		return false
 	}
-	return slices.ContainsFunc(c.variedFaults, func(f variedFault) bool { return t.Faults[f.index].Struck == 0 })
+	struck := func(i int) bool { return t.Faults[i].Struck > 0 }
+	return slices.ContainsFunc(c.variedFaults, func(f variedFault) bool { return !slices.ContainsFunc(f.indices, struck) })
 }
 
 // unchecked lists what the sweep counts and the run did not look for.

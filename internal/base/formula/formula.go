@@ -11,9 +11,7 @@ import (
 	"math"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
-	"time"
 
 	"github.com/yuin/gopher-lua/ast"
 	"github.com/yuin/gopher-lua/parse"
@@ -41,18 +39,18 @@ var (
 		"min(a, b) or max(a, b)")
 )
 
-// Number reads a constant such as 3, 1e-3, 100ms or 5%.
+// Number reads a constant or a varied value, such as 3, 1e-3, 100ms or 5%. A range counts as its middle. Leases and
+// parts per million count as they are written.
 func Number(text string) (float64, bool) {
-	text = strings.ReplaceAll(text, " ", "")
-	if d, err := time.ParseDuration(text); err == nil {
-		return d.Seconds(), true
+	amount, numeric := quantity.ParseAmount(text)
+	if !numeric {
+		return 0, false
 	}
-	text, percent := strings.CutSuffix(text, "%")
-	n, err := strconv.ParseFloat(text, 64)
-	if percent {
+	n, _ := amount.Middle().Float64()
+	if amount.Unit == quantity.Percent {
 		n /= 100
 	}
-	return n, err == nil && !math.IsNaN(n) && !math.IsInf(n, 0)
+	return n, !math.IsInf(n, 0)
 }
 
 // Parse reads a formula. A name may contain spaces and dashes.
@@ -80,7 +78,7 @@ func Parse(text string, names []string) (Formula, error) {
 type operands map[string]Formula
 
 func replaceOperands(text string, names []string) (source string, all operands, err error) {
-	pattern := `[\d.]+(?:[eE][-+]?\d+)?(?: ?(?:%|(?:[nuµm]?s|m|h)\b))?|[\pL_][\pL\d_]*|\S`
+	pattern := `[\d.]+(?:[eE][-+]?\d+)?(?: ?(?:%|(?:[nuµm]?s|m|h|ppm)\b))?|[\pL_][\pL\d_]*|\S`
 	for _, name := range names {
 		pattern += "|" + regexp.QuoteMeta(name)
 	}
@@ -94,6 +92,7 @@ func replaceOperands(text string, names []string) (source string, all operands, 
 		}
 		tokens[i] = fmt.Sprint("operand", i)
 		constant, isConstant := Number(token)
+		isConstant = isConstant && !strings.Contains(token, "..") // a formula has no ranges
 		switch place := slices.Index(names, token); {
 		case place >= 0:
 			all[tokens[i]] = func(values []float64) float64 { return values[place] }

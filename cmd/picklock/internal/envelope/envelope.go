@@ -52,7 +52,8 @@ func (a *Axis) check() error {
 
 // value returns the i-th point, without overflowing.
 func (a *Axis) value(i int) int64 {
-	return a.From + (a.To-a.From)/int64(a.Points-1)*int64(i) + (a.To-a.From)%int64(a.Points-1)*int64(i)/int64(a.Points-1)
+	grains, intervals := (a.To-a.From)/a.Magnitude.grain, int64(a.Points-1)
+	return a.From + a.Magnitude.grain*(grains/intervals*int64(i)+grains%intervals*int64(i)/intervals)
 }
 
 // Probe is the result of one value. Its seeds run until one fails.
@@ -250,9 +251,10 @@ func (e *Envelope) Grid(ctx context.Context, x, y Axis) ([]Cell, error) {
 		if axis.Points < 2 {
 			return nil, fmt.Errorf("vary %q: a grid needs at least 2 values", axis.Magnitude)
 		}
-		axis.Points = int(min(int64(axis.Points), axis.To-axis.From+1)) // of a few clients, each number once
+		// Of a few clients, each number is tried once.
+		axis.Points = int(min(int64(axis.Points), (axis.To-axis.From)/axis.Magnitude.grain+1))
 	}
-	if x.Magnitude.same(y.Magnitude) {
+	if x.Magnitude.name == y.Magnitude.name {
 		return nil, fmt.Errorf("vary %q and %q: they are the same number; want two that differ", x.Magnitude, y.Magnitude)
 	}
 	for j := range y.Points {
@@ -293,7 +295,7 @@ func (a *Axis) step() int64 {
 			}
 		}
 	}
-	return step
+	return max(step, a.Magnitude.grain)
 }
 
 func (e *Envelope) check() error {

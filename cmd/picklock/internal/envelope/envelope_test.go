@@ -11,7 +11,6 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
-	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -87,19 +86,10 @@ func (p *paper) check(t *testing.T, lease, latency time.Duration) {
 	t.Helper()
 	s := *mustLoad(t, p.scenario)
 	s.Lease, s.Latency = lease, sim.Fixed(latency)
-	m, err := parse(t, p.vary, &s, p.implementation)
-	if err != nil {
-		t.Fatal(err)
-	}
-	axis := Axis{Magnitude: m, Step: int64(100 * time.Microsecond)}
-	if !m.Duration() {
+	axis := mustParse(t, p.vary, p.from, p.to)
+	m := axis.Magnitude
+	if axis.Step = int64(100 * time.Microsecond); !m.Duration() {
 		axis.Step = 10
-	}
-	if axis.From, err = m.ParseValue(p.from); err != nil {
-		t.Fatal(err)
-	}
-	if axis.To, err = m.ParseValue(p.to); err != nil {
-		t.Fatal(err)
 	}
 	e := Envelope{
 		Scenario: &s, Implementation: p.implementation, Seeds: scenarios.SeedsUpTo(1),
@@ -131,13 +121,8 @@ func (p *paper) check(t *testing.T, lease, latency time.Duration) {
 func TestGrid(t *testing.T) {
 	s := mustLoad(t, "envelope-clock")
 	axis := func(text, from, to string, points int) Axis {
-		m, err := parse(t, text, s, "redis/getset")
-		if err != nil {
-			t.Fatal(err)
-		}
-		a := Axis{Magnitude: m, Points: points}
-		a.From, _ = m.ParseValue(from)
-		a.To, _ = m.ParseValue(to)
+		a := mustParse(t, text, from, to)
+		a.Points = points
 		return a
 	}
 	e := Envelope{
@@ -164,25 +149,18 @@ func TestMagnitudes(t *testing.T) {
 	s := mustLoad(t, "paused-holder")
 	e := Envelope{Scenario: s, Implementation: "redis/getset"}
 	for _, test := range []struct{ text, value, want string }{
-		{"pause holder", "1500ms", "pause holder for 1.5s at 50ms..300ms"},
-		{"pause c2", "700ms", "pause c2 for 700ms on c2 after GETSET"},
+		{"pause holder", "1500ms", "maybe 1/2 pause holder for 1.5s at 50ms..300ms"},
+		{"pause c2", "700ms", "maybe 1/2 pause c2 for 700ms on c2 after GETSET"},
 		{"skew c3", "1.73s", "clock c3 offset +1.73s at start"},
 		{"drift  c3", "200ppm", "clock c3 drift +200ppm at start"},
+		{"drift server", "50%", "clock redis drift +500000ppm at start"},
+		{"pause c3 for ? at 1s", "0.5 leases", "pause c3 for 250ms at 1s"},
 		{"clock c3 drift -?ppm", "200", "clock c3 drift -200ppm at start"},
 		{"slow c1>redis by ? for 900ms at 1s", "5ms", "slow c1>redis by 5ms for 900ms at 1s"},
 		{"crash c1 on c1 before GET #?", "3", "crash c1 on c1 before GET #3"},
 	} {
-		m, err := parse(t, test.text, s, "redis/getset")
-		if err != nil {
-			t.Errorf("%s: %v", test.text, err)
-			continue
-		}
-		value, err := m.ParseValue(test.value)
-		if err != nil {
-			t.Errorf("%s: %v", test.text, err)
-			continue
-		}
-		c, err := e.scenarioAt(m.at(value))
+		axis := mustParse(t, test.text, test.value, test.value)
+		c, err := e.scenarioAt(axis.Magnitude.at(axis.To))
 		if err != nil {
 			t.Errorf("%s: %v", test.text, err)
 			continue
@@ -200,10 +178,7 @@ func TestMagnitudes(t *testing.T) {
 			t.Errorf("%s: the scenario is no file: %v", test.text, err)
 		}
 	}
-	m, err := parse(t, "pause holder", s, "redis/getset")
-	if err != nil {
-		t.Fatal(err)
-	}
+	m := mustParse(t, "pause holder", "0", "1s").Magnitude
 	if c, err := e.scenarioAt(m.at(0)); err != nil || len(c.Faults) != len(s.Faults)-1 {
 		t.Errorf("a pause of no length leaves the scenario %v (%v)", c, err)
 	}
@@ -219,15 +194,8 @@ func TestSharedQuantities(t *testing.T) {
 		{"clients", "5", "clients: 5"},
 		{"retry", "9ms", "retry: 9ms"},
 	} {
-		m, err := parse(t, test.text, e.Scenario, lock)
-		if err != nil {
-			t.Fatal(err)
-		}
-		value, err := m.ParseValue(test.value)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if s, err := e.scenarioAt(m.at(value)); err != nil {
+		axis := mustParse(t, test.text, test.value, test.value)
+		if s, err := e.scenarioAt(axis.Magnitude.at(axis.To)); err != nil {
 			t.Error(err)
 		} else if !strings.Contains(string(s.Text), test.want) {
 			t.Errorf("%s=%s gives no %q:\n%s", test.text, test.value, test.want, s.Text)
@@ -242,89 +210,103 @@ func TestConfidence(t *testing.T) {
 	}
 }
 
-func parse(t *testing.T, text string, s *scenarios.Scenario, implementation string) (*Magnitude, error) {
+func mustParse(t *testing.T, name, from, to string) Axis {
 	t.Helper()
-	lock, err := runner.Catalogue().Lookup(implementation)
+	axis, err := ParseAxis(name, from, to, "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	return ParseMagnitude(text, s, lock)
+	return axis
+}
+
+// Each value between the ends has their unit, and is one that a scenario can state.
+func TestValuesKeepTheirUnit(t *testing.T) {
+	for _, test := range []struct{ name, from, to, third, step string }{
+		{"drift c1", "0", "50%", "16.6666%", "0.005%"},
+		{"drift c1", "0.01%", "0%", "0.0033%", "0.0001%"},
+		{"drift c1", "0", "200", "66ppm", "1ppm"},
+		{"readers", "0", "75", "25%", "1%"},
+		{"loss", "0", "3 %", "1%", "0.0002%"},
+		{"work", "0s", "1.5 leases", "0.5 leases", "0.0001 leases"},
+		{"pause c1 for ?ms at 1s", "0", "300", "100ms", "20us"},
+		{"lease", "1 s", "4SEC", "2s", "200us"},
+		{"margin", "0", "1.0", "0.333333333", "0.0001"},
+		{"margin", "0", "1", "0", "1"},
+	} {
+		axis := mustParse(t, test.name, test.from, test.to)
+		axis.Points = 4
+		third, step := axis.Magnitude.ValueText(axis.value(1)), axis.Magnitude.ValueText(axis.step())
+		if third != test.third || step != test.step {
+			t.Errorf("%+v: a third of the way is %s, and the step %s", test, third, step)
+		}
+	}
 }
 
 func TestMagnitudeErrors(t *testing.T) {
-	s := mustLoad(t, "dead-record")
-	for _, test := range []struct{ text, want string }{
-		{"", `vary "" cannot be varied`},
-		{"weather", `a numeric option of redis/getset, which has time-timeout`},
-		{"wind c1", `vary "wind c1" cannot be varied`},
-		{"pause c1", `scenario dead-record has no such fault, so its trigger is unknown; write it in full`},
-		{"skew c9", `there is no machine "c9"`},
-		{"pause c1 for ? at ?", "want one ?"},
-		{"pause c1 fro ? at 1s", "with 1s it is not a valid fault: column 10"},
+	e := Envelope{Scenario: mustLoad(t, "dead-record"), Implementation: "redis/getset"}
+	for _, test := range []struct{ text, from, to, step, want string }{
+		{"", "1s", "2s", "", `"" cannot be varied`},
+		{"weather", "1s", "2s", "", `no knob named "weather"`},
+		{"wind c1", "1s", "2s", "", `"wind c1" cannot be varied`},
+		{"pause c1", "1s", "2s", "", `scenario dead-record has no such fault, so its trigger is unknown; write it in full`},
+		{"skew c9", "1s", "2s", "", `there is no machine "c9"`},
+		{"pause c1 for ? at ?", "1s", "2s", "", "want one ?"},
+		{"pause c1 fro ? at 1s", "1s", "2s", "", "with 1s it is not a valid fault: column 10"},
+		{"lease", "5", "2s", "", "want durations"},
+		{"lease", "-25h", "2s", "", "want durations"},
+		{"lease", "soon", "2s", "", "want durations"},
+		{"lease", "1s", "2s", "5%", "want the unit of the other values"},
+		{"clients", "2", "8%", "", "want numbers"},
+		{"drift c1", "200", "5%", "", "all of them in %"},
+		{"drift c1", "0", "1s", "", "expected whole parts per million"},
+		{"drift c1", "0", "1%", "0.00001%", "want a multiple of 0.0001%"},
+		{"latency", "1ms..2ms", "5ms", "", "want one number"},
+		{"margin", "0.1", "200ms", "", "want the unit of the other values"},
+		{"maybe ? crash c2 at 1ms", "1/4", "1/2", "", `"maybe ?/100"`},
 	} {
-		if _, err := parse(t, test.text, s, "redis/getset"); err == nil || !strings.Contains(err.Error(), test.want) ||
-			strings.Contains(err.Error(), "\n") {
-			t.Errorf("%q: the error is %v, want one with %q", test.text, err, test.want)
+		axis, err := ParseAxis(test.text, test.from, test.to, test.step)
+		if err == nil {
+			_, err = e.Notes([]Axis{axis})
 		}
-	}
-	m, err := parse(t, "lease", s, "redis/getset")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, text := range []string{"5", "-25h", "soon"} {
-		if _, err := m.ParseValue(text); err == nil {
-			t.Errorf("%q is taken for a value of a lease", text)
+		if err == nil || !strings.Contains(err.Error(), test.want) || strings.Contains(err.Error(), "\n") {
+			t.Errorf("%+v: the error is %v", test, err)
 		}
 	}
 }
 
 func TestBeside(t *testing.T) {
-	s := mustLoad(t, "envelope-clock")
-	for _, test := range []struct {
-		vary string
-		want []string
-	}{
-		{"skew timeserver", []string{"clock timeserver step +8s at 1s"}},
-		{"clock timeserver step +? at 1s", nil},
-		{"clock timeserver step +? on c1 after GETSET", []string{"clock timeserver step +8s at 1s"}},
-		{"skew c1", nil},
-		{"pause c1 for ? at 2s", nil},
-		{"lease", nil},
+	e := Envelope{Scenario: mustLoad(t, "envelope-clock"), Implementation: "redis/getset"}
+	for vary, want := range map[string]int{
+		"skew timeserver": 1, "clock timeserver step +? at 1s": 0, "clock timeserver step +? on c1 after GETSET": 1,
+		"skew c1": 0, "pause c1 for ? at 2s": 0, "lease": 0,
 	} {
-		m, err := parse(t, test.vary, s, "redis/getset")
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := m.Beside(s, "redis/getset"); !slices.Equal(got, test.want) {
-			t.Errorf("beside %q stays %q, want %q", test.vary, got, test.want)
+		notes, err := e.Notes([]Axis{mustParse(t, vary, "1s", "2s")})
+		other := func(note string) bool { return !strings.Contains(note, "clock timeserver step +8s at 1s") }
+		if err != nil || len(notes) != want || slices.ContainsFunc(notes, other) {
+			t.Errorf("beside %q stays %q (%v), want %d faults", vary, notes, err, want)
 		}
 	}
 }
 
 func TestSameMagnitude(t *testing.T) {
-	s := mustLoad(t, "envelope-pause")
+	e := Envelope{Scenario: mustLoad(t, "envelope-pause"), Implementation: "redis/setnx-px"}
 	for _, test := range []struct {
 		a, b string
 		want bool
 	}{
-		{"lease", "lease", true},
 		{"lease", "latency", false},
 		{"lease", "skew c1", false},
 		{"skew c1", "clock c1 offset +?", true},
 		{"skew c1", "skew c2", false},
-		{"skew c1", "drift c1", false},
+		{"skew c1", "clock c1 jitter ?", false},
+		{"skew redis", "skew server", true},
 		{"pause c1", "pause c1 for ? on c1 after EVAL", true},
+		{"pause c1", "pause c1 for ? on c1 after EVAL #2", false},
 		{"pause c1", "pause c1 for ? at 2s", false},
 	} {
-		var both [2]*Magnitude
-		for i, text := range []string{test.a, test.b} {
-			var err error
-			if both[i], err = parse(t, text, s, "redis/setnx-px"); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if got := both[0].same(both[1]); got != test.want {
-			t.Errorf("%q and %q are the same: %v, want %v", test.a, test.b, got, test.want)
+		_, err := e.Notes([]Axis{mustParse(t, test.a, "1ms", "2ms"), mustParse(t, test.b, "1ms", "2ms")})
+		if (err != nil) != test.want || err != nil && !strings.Contains(err.Error(), "the same fault") {
+			t.Errorf("%q and %q: the error is %v, want one: %v", test.a, test.b, err, test.want)
 		}
 	}
 }

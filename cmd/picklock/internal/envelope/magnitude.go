@@ -1,203 +1,150 @@
 package envelope
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
-// Magnitude is a scenarios.Quantity whose values lie on a line: they are nanoseconds, integers or billionths.
+// Magnitude is a scenarios.Quantity whose values lie on a line. They are nanoseconds, or whole numbers or billionths of
+// its unit.
 type Magnitude struct {
-	name       scenarios.Quantity // as the user wrote it
-	quantity   scenarios.Quantity // with a short name resolved
-	duration   bool
+	name       scenarios.Quantity
+	unit       string // of quantity.Amount
 	fractional bool
-	percent    bool // the values are billionths of a percent
+	grain      int64 // the least distance between two values that a scenario can state
 }
 
-// ParseMagnitude parses a quantity of a scenario or of a lock. A user's parameter has the type of the values.
-func ParseMagnitude(text string, s *scenarios.Scenario, lock impl.Entry, values ...string) (m *Magnitude, err error) {
-	m = &Magnitude{}
-	if m.name, err = scenarios.ParseQuantity(text); err == nil {
-		m.quantity, err = m.name.Resolve(s, lock.Name)
-	}
-	switch {
-	case err != nil:
-	case m.quantity == scenarios.VaryLoss && (!lock.Library || strings.Contains(strings.Join(values, ""), "%")):
-		m.quantity, m.fractional, m.percent = "drop ?", true, true
-	case m.isFault():
-		err = m.settleFault(s)
-	case m.quantity.IsOptionOf(lock) && lock.Library:
-		m.settleType(values...)
-	case m.quantity.IsOptionOf(lock):
-		err = m.settleOption(lock)
-	default:
-		m.duration = slices.Contains([]scenarios.Quantity{
-			scenarios.VaryLease, scenarios.VaryLatency, scenarios.VaryWork, scenarios.VaryThink,
-		}, m.quantity)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("vary %w", err)
-	}
-	return m, nil
-}
+// largestValue keeps the arithmetic of a bisection within 64 bits.
+const largestValue = 1e18
 
-func (m *Magnitude) isFault() bool { return strings.Contains(string(m.quantity), "?") }
-
-// settleFault finds out whether the fault's number is a duration, and validates the fault.
-func (m *Magnitude) settleFault(s *scenarios.Scenario) error {
-	m.duration = true
-	fault, _, err := m.at(int64(time.Second)).Fault()
+// ParseAxis reads a quantity and the ends of its range, in either order, as a sweep reads them. The step may be empty.
+func ParseAxis(name, from, to, step string) (Axis, error) {
+	q, err := scenarios.ParseQuantity(name)
 	if err != nil {
-		_, _, notAShare := scenarios.Variation{Quantity: m.quantity, Value: "1%"}.Fault()
-		m.duration, m.fractional, m.percent = false, notAShare == nil, notAShare == nil
-		var second error
-		if fault, _, second = m.at(1).Fault(); second != nil {
-			return err
+		return Axis{}, err
+	}
+	texts := []string{from, to, cmp.Or(step, "0")}
+	for i := range texts {
+		texts[i] = quantity.WithImpliedUnit(strings.TrimSpace(texts[i]), string(q))
+	}
+	_, err = scenarios.ParseVariations(string(q) + "=" + strings.Join(slices.Compact(slices.Clone(texts[:2])), ","))
+	if err != nil {
+		return Axis{}, err
+	}
+	m := magnitudeOf(q, texts)
+	var values [3]int64
+	for i, text := range texts {
+		values[i], err = m.valueOf(text)
+		if err != nil {
+			return Axis{}, fmt.Errorf("%q: %w", q, err)
 		}
 	}
-	if err := faults.Validate(faults.Plan{fault.Low()}, s.Machines()); err != nil {
-		return fmt.Errorf("%q: %w", m, err)
-	}
-	return nil
+	return Axis{Magnitude: m, From: min(values[0], values[1]), To: max(values[0], values[1]), Step: values[2]}, nil
 }
 
-// settleType chooses the type that can hold some values.
-func (m *Magnitude) settleType(values ...string) {
+// magnitudeOf takes the unit of the first value that has one, unless that is zero. Plain numbers are whole unless one
+// has a point.
+func magnitudeOf(q scenarios.Quantity, values []string) *Magnitude {
+	m := &Magnitude{name: q, grain: 1}
 	for _, text := range values {
-		if _, plain := quantity.ParseBillionths(text); plain {
-			m.fractional = m.fractional || strings.Contains(text, ".")
-		} else if text != "" {
-			m.duration = true
+		amount, numeric := quantity.ParseAmount(text)
+		if numeric && !amount.IsZero() {
+			m.unit = cmp.Or(m.unit, amount.Unit)
 		}
 	}
-	m.fractional = m.fractional && !m.duration
+	switch m.unit {
+	case quantity.Leases:
+		m.fractional = true
+	case quantity.Percent:
+		const partPerMillion = quantity.Billion / 10_000
+		m.fractional = true
+		for _, grain := range []int64{1, partPerMillion} {
+			_, err := scenarios.ParseVariations(m.at(quantity.Billion + grain).String())
+			if err == nil {
+				m.grain = grain
+				return m
+			}
+		}
+		m.fractional = false
+	case "":
+		m.fractional = strings.Contains(strings.Join(values, ""), ".")
+	}
+	return m
 }
 
-// settleOption takes the type of an option from its default.
-func (m *Magnitude) settleOption(lock impl.Entry) error {
-	var numeric []string
-	for _, option := range lock.Knobs {
-		_, notInteger := strconv.Atoi(option.Default)
-		if _, notDuration := time.ParseDuration(option.Default); notInteger != nil && notDuration != nil {
-			continue
-		}
-		if option.Name == string(m.quantity) {
-			m.duration = notInteger != nil
-			return nil
-		}
-		numeric = append(numeric, option.Name)
+// valueOf places a value on the line.
+func (m *Magnitude) valueOf(text string) (int64, error) {
+	amount, numeric := quantity.ParseAmount(text)
+	switch {
+	case strings.Contains(text, "/"):
+		return 0, fmt.Errorf(`%q: want no fraction; to vary a probability, write "maybe ?/100" before the fault`, text)
+	case !numeric || amount.IsRange():
+		return 0, fmt.Errorf("%q: want one number or duration; sweep also takes words and ranges", text)
+	case amount.Unit != m.unit && !amount.IsZero():
+		return 0, fmt.Errorf("%q: want the unit of the other values, as in %s", text, quantity.WithUnit("1", m.unit))
 	}
-	if len(numeric) == 0 {
-		numeric = []string{"none"}
+	factor := int64(1)
+	if m.Duration() || m.fractional {
+		factor = quantity.Billion
 	}
-	return fmt.Errorf("%q: want a quantity of the scenario, or a numeric option of %s, which has %s", m, lock.Name,
-		quantity.List(numeric))
+	value, exact := amount.Times(factor)
+	switch {
+	case max(value, -value) > largestValue:
+		return 0, fmt.Errorf("%q: want a value up to %s", text, m.ValueText(largestValue))
+	case !exact || value%m.grain != 0:
+		return 0, fmt.Errorf("%q: want a multiple of %s", text, m.ValueText(m.grain))
+	}
+	return value, nil
 }
 
 func (m *Magnitude) String() string { return string(m.name) }
 
 // Duration reports whether the values are nanoseconds.
-func (m *Magnitude) Duration() bool { return m.duration }
+func (m *Magnitude) Duration() bool { return m.unit == quantity.Time }
 
-// Fractional reports whether the values are billionths.
+// Fractional reports whether the values are billionths of the unit.
 func (m *Magnitude) Fractional() bool { return m.fractional }
 
-// Percent reports whether they are billionths of a percent.
-func (m *Magnitude) Percent() bool { return m.percent }
+// Unit is that of quantity.Amount.
+func (m *Magnitude) Unit() string { return m.unit }
 
-// ParseValue parses a value such as 1.73s, or 200 for parts per million.
-func (m *Magnitude) ParseValue(text string) (int64, error) {
-	if m.duration {
-		d, err := time.ParseDuration(text)
-		if err != nil || d < -scenarios.MaxSpan || d > scenarios.MaxSpan {
-			return 0, fmt.Errorf("%q: want a duration up to %v, such as 1.73s", text, scenarios.MaxSpan)
-		}
-		return int64(d), nil
-	}
-	if m.percent {
-		number, hasUnit := strings.CutSuffix(text, "%")
-		n, ok := quantity.ParseBillionths(number)
-		if !ok || n < 0 || n > 100e9 || n > 0 && !hasUnit && !strings.Contains(string(m.quantity), "?%") {
-			return 0, fmt.Errorf("%q: want a percentage from 0%% to 100%% with its unit, such as 0.5%%", text)
-		}
-		return n, nil
-	}
-	if m.fractional {
-		n, ok := quantity.ParseBillionths(text)
-		if !ok || max(n, -n) > 1e18 {
-			return 0, fmt.Errorf("%q: want a number up to a billion, such as 0.25", text)
-		}
-		return n, nil
-	}
-	value, err := strconv.ParseInt(strings.TrimSuffix(strings.TrimSuffix(text, "ppm"), "%"), 10, 32)
-	if err != nil {
-		return 0, fmt.Errorf("%q: want a 32-bit integer, such as 200", text)
-	}
-	return value, nil
-}
-
-// ValueText formats a value as ParseValue reads it.
+// ValueText writes a value with its unit, as a scenario has it.
 func (m *Magnitude) ValueText(value int64) string {
 	switch {
-	case m.duration:
+	case m.Duration():
 		return quantity.Literal(time.Duration(value))
-	case m.percent:
-		return quantity.Billionths(value) + "%"
 	case m.fractional:
-		return quantity.Billionths(value)
-	case m.quantity == scenarios.VaryReaders:
-		return strconv.FormatInt(value, 10) + "%"
+		return quantity.WithUnit(quantity.Billionths(value), m.unit)
 	}
-	return strconv.FormatInt(value, 10)
+	return quantity.WithUnit(strconv.FormatInt(value, 10), m.unit)
 }
 
 func (m *Magnitude) at(value int64) scenarios.Variation {
-	return scenarios.Variation{Quantity: m.quantity, Value: m.ValueText(value)}
+	return scenarios.Variation{Quantity: m.name, Value: m.ValueText(value)}
 }
 
-// faultsWith returns the faults of a scenario in which each of some magnitudes has a small value.
-func faultsWith(s *scenarios.Scenario, implementation string, magnitudes ...*Magnitude) []faults.Template {
-	s = s.Alone(implementation)
-	for _, m := range magnitudes {
-		if varied, err := m.at(1).Apply(s); err == nil {
-			s = varied
-		}
+// Notes names the scenario's faults that apply in addition to the varied ones.
+func (e *Envelope) Notes(axes []Axis) (notes []string, err error) {
+	var values []scenarios.Variation
+	for _, axis := range axes {
+		values = append(values, axis.Magnitude.at(axis.To))
 	}
-	return s.Faults
-}
-
-// same reports whether both magnitudes set the same number: one's fault would replace the other's.
-func (m *Magnitude) same(other *Magnitude) bool {
-	if !m.isFault() || !other.isFault() {
-		return m.quantity == other.quantity
-	}
-	return len(faultsWith(&scenarios.Scenario{}, "", m, other)) == 1
-}
-
-// Beside lists the scenario's faults that remain and have a similar effect on the same machine. The threshold then
-// applies to their sum.
-func (m *Magnitude) Beside(s *scenarios.Scenario, implementation string) (texts []string) {
-	varied, _, err := m.at(1).Fault()
+	s, err := e.scenarioAt(values...)
 	if err != nil {
-		return nil
+		return nil, err
 	}
-	like := varied.Low()
-	for _, template := range faultsWith(s, implementation, m) {
-		other := template.Low()
-		alike := other.Kind == like.Kind || other.Kind.SetsClock() && like.Kind.SetsClock()
-		if alike && other.Node == like.Node && other.Link == like.Link && template.String() != varied.String() {
-			texts = append(texts, template.String())
-		}
+	for _, v := range values {
+		notes = append(notes, s.NotesOnVaried(v.Quantity, e.Implementation)...)
 	}
-	return texts
+	return notes, nil
 }
 
 // scenarioAt returns the scenario for the lock alone, with some quantities set.
@@ -211,11 +158,11 @@ func (e *Envelope) scenarioAt(values ...scenarios.Variation) (*scenarios.Scenari
 		return nil, fmt.Errorf("vary %w", err)
 	}
 	for _, v := range values {
-		fault, absent, err := v.Fault()
-		if err != nil || absent {
-			continue // it is no fault
+		members := s.VariedFaults(v.Quantity)
+		if len(members) == 0 {
+			continue
 		}
-		if f := fault.High(); f.For+f.When[0].At > s.Heal {
+		if f := members[0].High(); f.For+f.When[0].At > s.Heal {
 			return nil, fmt.Errorf("vary %q: with %s the fault lasts beyond %s, when scenario %s heals all faults; use "+
 				"smaller values, or a copy of the scenario with a later heal",
 				v.Quantity, v.Value, quantity.Literal(s.Heal), s.Name)
@@ -224,6 +171,10 @@ func (e *Envelope) scenarioAt(values ...scenarios.Variation) (*scenarios.Scenari
 	s = s.Alone(e.Implementation)
 	if !e.GateView {
 		s = s.Measured()
+	}
+	err = runner.Check(runner.Setup{Scenario: s, Implementation: e.Implementation, Locks: e.Locks, Seed: 1})
+	if err != nil {
+		return nil, fmt.Errorf("vary %v: %w", strings.Trim(fmt.Sprint(values), "[]"), err)
 	}
 	s.AsFile()
 	return s, nil

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -27,13 +26,14 @@ type envelopeCommand struct {
 	flags                  source.SearchFlags
 	figures                figureFlags
 	vary, from, to, labels []string
-	property, step, paper  string
+	property, step         string
+	predicted              []string
 	points                 []int
 	gateView               bool
 
 	search envelope.Envelope
 	folder string
-	names  []string // of the axes
+	names  []string // of the axes, and then the labels of the formulas
 }
 
 // NewEnvelope makes the command envelope.
@@ -52,6 +52,7 @@ A QUANTITY is any number that "picklock sweep" varies: lease, latency, loss,
 work, think, clients, servers, an option or parameter of the lock, "skew NODE",
 "drift NODE", "pause NODE", or a fault with ? for its number, such as "pause c1
 for ? at 2s". The ends of its range follow it, or are given as --from and --to.
+Both have one unit, such as 1s, 0.5 leases, 200ppm or 5%, and so has the result.
 
 With two quantities, envelope runs all seeds for every pair of values and draws
 a phase diagram.
@@ -74,10 +75,11 @@ Exit codes:
 	flags.StringArrayVar(&e.vary, "vary", nil, "`quantity=from,to` to vary; give two for a phase diagram")
 	flags.StringArrayVar(&e.from, "from", nil, "first `value`, one for each --vary without =")
 	flags.StringArrayVar(&e.to, "to", nil, "last `value`, one for each --vary without =")
-	flags.StringArrayVar(&e.labels, "label", nil, "`QUANTITY=LABEL` relabels an axis; repeatable")
+	flags.StringArrayVar(&e.labels, "label", nil, "`NAME=LABEL` relabels a quantity, or \"predicted\"; repeatable")
 	flags.StringVar(&e.step, "step", "", "`resolution` of the bisection (default at most 1/10,000 of the range)")
 	flags.IntSliceVar(&e.points, "points", []int{11}, "`N` values per axis of a phase diagram, or N,M")
-	flags.StringVar(&e.paper, "predicted", "", "`formula` of a predicted threshold to draw, such as 'lease - 496ms'")
+	flags.StringArrayVar(&e.predicted, "predicted", nil,
+		"`formula` for the threshold of one quantity in terms of the other, such as 'lease - 496ms'; repeatable")
 	flags.StringVar(&e.property, "property", string(checker.MutualExclusion), "`property` that must hold")
 	return cmd
 }
@@ -100,38 +102,39 @@ func (e *envelopeCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	axes, err := e.axes(cmd, scenario, lock)
+	axes, err := e.axes(cmd)
 	if err == nil {
 		err = cmp.Or(e.nameAxes(axes), named.CheckNotVaried(e.vary), e.flags.In.CheckOptions(named, scenario))
 	}
 	if err != nil {
 		return err
 	}
-	for _, axis := range axes {
-		for _, fault := range axis.Magnitude.Beside(scenario, lock) {
-			fmt.Fprintf(cmd.ErrOrStderr(), "note: the scenario's fault %q applies in addition to %q\n", fault, axis.Magnitude)
-		}
+	if i := slices.Index(e.vary, string(scenarios.VaryLoss)); i >= 0 {
+		scenario = withOwnLoss(e.flags.In, scenario, lock, e.to[i])
 	}
 	e.search = envelope.Envelope{
 		Scenario: scenario, Implementation: lock, Seeds: e.flags.Seeds, Transport: e.flags.Transport,
 		Workers: e.flags.Workers, Property: checker.Property(e.property), Locks: e.flags.In.Locks, GateView: e.gateView,
 	}
+	notes, err := e.search.Notes(axes)
+	if err != nil {
+		return err
+	}
+	for _, note := range notes {
+		cli.WriteLine(cmd.ErrOrStderr(), "note: ", note)
+	}
 	if len(axes) == 2 {
 		return e.grid(cmd, axes[0], axes[1])
-	} else if e.paper != "" {
-		return cli.Usage("--predicted needs two --vary flags")
 	}
 	return e.bisect(cmd, axes[0])
 }
 
-func (e *envelopeCommand) axes(
-	cmd *cobra.Command, s *scenarios.Scenario, implementation string,
-) ([]envelope.Axis, error) {
+func (e *envelopeCommand) axes(cmd *cobra.Command) ([]envelope.Axis, error) {
 	if n := len(e.vary); n < 1 || n > 2 {
 		return nil, cli.Usage("want one --vary, or two for a phase diagram, not %d", n)
 	}
-	lock, err := e.flags.In.Locks.Lookup(implementation)
-	if err = cmp.Or(err, e.splitRanges()); err != nil {
+	err := e.splitRanges()
+	if err != nil {
 		return nil, err
 	}
 	switch {
@@ -139,28 +142,18 @@ func (e *envelopeCommand) axes(
 		return nil, cli.Usage("--points: want one number, or one for each --vary")
 	case len(e.vary) == 1 && cmd.Flags().Changed("points"):
 		return nil, cli.Usage("--points needs two --vary flags; with one, use --step")
+	case len(e.vary) == 1 && len(e.predicted) > 0:
+		return nil, cli.Usage("--predicted needs two --vary flags")
 	case len(e.vary) == 2 && cmd.Flags().Changed("step"):
 		return nil, cli.Usage("--step needs one --vary flag; with two, use --points")
 	}
 	var axes []envelope.Axis
 	for i, text := range e.vary {
-		m, err := envelope.ParseMagnitude(text, s, lock, e.from[i], e.to[i], e.step)
+		axis, err := envelope.ParseAxis(text, e.from[i], e.to[i], e.step)
 		if err != nil {
-			return nil, cli.Usage("--%w", err)
+			return nil, cli.Usage("--vary: %w", err)
 		}
-		axis := envelope.Axis{Magnitude: m, Points: e.points[min(i, len(e.points)-1)]}
-		for _, value := range []struct {
-			flag, text string
-			into       *int64
-		}{{"from", e.from[i], &axis.From}, {"to", e.to[i], &axis.To}, {"step", e.step, &axis.Step}} {
-			if value.text == "" {
-				continue
-			}
-			if *value.into, err = m.ParseValue(value.text); err != nil {
-				return nil, cli.Usage("--%s: %w", value.flag, err)
-			}
-		}
-		axis.From, axis.To = min(axis.From, axis.To), max(axis.From, axis.To)
+		axis.Points = e.points[min(i, len(e.points)-1)]
 		if cmd.Flags().Changed("step") && axis.Step <= 0 {
 			return nil, cli.Usage("--step %q: want a step above zero, such as 1ms", e.step)
 		}
@@ -177,11 +170,13 @@ func (e *envelopeCommand) nameAxes(axes []envelope.Axis) error {
 	for _, axis := range axes {
 		e.names = append(e.names, axis.Magnitude.String())
 	}
+	e.names = append(e.names, make([]string, len(e.predicted))...)
+	known := slices.Concat(e.vary, chart.PredictionNames(len(e.predicted)))
 	for _, text := range e.labels {
 		name, label, _ := strings.Cut(text, "=")
-		i := slices.Index(e.vary, name)
+		i := slices.Index(known, name)
 		if label = strings.TrimSpace(label); i < 0 || label == "" {
-			return cli.Usage("--label %q: want QUANTITY=LABEL, where QUANTITY is one of %q", text, e.vary)
+			return cli.Usage("--label %q: want NAME=LABEL, where NAME is one of %q", text, known)
 		}
 		e.names[i] = label
 	}
@@ -200,47 +195,11 @@ func (e *envelopeCommand) splitRanges() error {
 		if !inline {
 			continue
 		}
-		ends := strings.Split(strings.ReplaceAll(values, " ", ""), ",")
-		if len(ends) != 2 || slices.Contains(ends, "") {
+		ends := strings.Split(values, ",")
+		if len(ends) != 2 || strings.TrimSpace(ends[0]) == "" || strings.TrimSpace(ends[1]) == "" {
 			return cli.Usage("--vary %q: want the two ends of a range, such as lease=1s,10s; sweep takes a list", text)
 		}
 		e.vary[i], e.from, e.to = name, slices.Insert(e.from, i, ends[0]), slices.Insert(e.to, i, ends[1])
 	}
 	return nil
-}
-
-// parsePaper parses the predicted threshold of x as a linear function of y, such as "2*lease - 496ms".
-func parsePaper(text, label string, x, y envelope.Axis) (*chart.PhaseBound, error) {
-	name := y.Magnitude.String()
-	mistake := cli.Usage("--predicted %q: want %s as a function of %s, such as %q", text, x.Magnitude, name,
-		name+" - 10ms")
-	bound := &chart.PhaseBound{Factor: 1, Formula: fmt.Sprintf("%s = %s", label, strings.TrimSpace(text))}
-	rest := strings.TrimSpace(text)
-	if factor, after, scaled := strings.Cut(rest, "*"); scaled {
-		n, err := strconv.ParseInt(strings.TrimSpace(factor), 10, 32)
-		if err != nil {
-			return nil, mistake
-		}
-		bound.Factor, rest = n, strings.TrimSpace(after)
-	}
-	rest, known := strings.CutPrefix(rest, name)
-	if !known {
-		return nil, mistake
-	}
-	rest = strings.TrimSpace(rest)
-	if rest == "" {
-		return bound, nil
-	}
-	sign := int64(1)
-	if rest[0] == '-' {
-		sign = -1
-	} else if rest[0] != '+' {
-		return nil, mistake
-	}
-	offset, err := x.Magnitude.ParseValue(strings.TrimSpace(rest[1:]))
-	if err != nil {
-		return nil, mistake
-	}
-	bound.Offset = sign * offset
-	return bound, nil
 }

@@ -75,7 +75,7 @@ func (e *envelopeCommand) bisect(cmd *cobra.Command, axis envelope.Axis) error {
 	return cmp.Or(e.writeFigure(out, bound.Probes[len(probes)-1].Scenario, func() (*chart.Figure, error) {
 		threshold := chart.Threshold{
 			Subject: e.subject(), X: e.phaseAxis(0, axis), Fractional: axis.Magnitude.Fractional(), Probes: probes,
-			Percent: axis.Magnitude.Percent(),
+			Unit: axis.Magnitude.Unit(),
 		}
 		return threshold.Figure()
 	}), cli.Exit(code))
@@ -141,10 +141,11 @@ func (e *envelopeCommand) save(folder string, probe *envelope.Probe) error {
 func (e *envelopeCommand) grid(cmd *cobra.Command, x, y envelope.Axis) (err error) {
 	phase := &chart.Phase{Subject: e.subject(), X: e.phaseAxis(0, x), Y: e.phaseAxis(1, y)}
 	phase.FractionalX, phase.FractionalY = x.Magnitude.Fractional(), y.Magnitude.Fractional()
-	phase.PercentX, phase.PercentY = x.Magnitude.Percent(), y.Magnitude.Percent()
-	if e.paper != "" {
-		if phase.Predicted, err = parsePaper(e.paper, phase.X.Name, x, y); err != nil {
-			return err
+	phase.UnitX, phase.UnitY = x.Magnitude.Unit(), y.Magnitude.Unit()
+	for i, text := range e.predicted {
+		err = phase.Predict(text, e.names[len(e.vary)+i], x.Magnitude.String(), y.Magnitude.String())
+		if err != nil {
+			return cli.Usage("--predicted %.60q: %w", text, err)
 		}
 	}
 	p := save.NewProgress(cmd.ErrOrStderr(), "searching")

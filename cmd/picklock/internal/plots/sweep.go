@@ -57,10 +57,10 @@ const sweepHelp = `Sweep runs several locks with the same seeds while a quantity
 throughput, waits, requests, server utilization and fairness: in a table, in
 plots, and in one HTML page. Without a SCENARIO, 2 to 32 clients share one lock.
 
-Quantities are clients=2,4,8 (further clients do what the last one does),
+Quantities are clients=2,4,8 (added ones act as "others", or as the last one),
 lease=1s,10s, latency=1ms,2ms..5ms (one-way), work=0s,10ms, think=1ms,1s, a
-lock's option such as retry=1ms,10ms, "skew c2=-1s,1s", and a fault with ? for
-its number. It replaces the same fault of the scenario, or is added; 0s is none.
+lock's option such as retry=1ms,10ms, "skew c2=-1s,1s", "drift c2=0%,1%", and a
+fault with ? for its number. It replaces the same fault, or is added; 0 is none.
 loss=0%,1%,5% drops that share of the packets on all links, for the whole run.
 Times can also be in leases, as in "work=0.5 leases,2 leases".
 A semaphore also has permits=1,2,4, a read-write lock readers=0%,50%,100%, and
@@ -187,7 +187,8 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	defer table.Close()
 	totals := &chart.SweepTotals{Table: table}
-	names := slices.Concat(sweep.Names(), s.quantities(), strings.Split(s.find, ","))
+	names := slices.Concat(sweep.Names(), s.quantities(), strings.Split(s.find, ","),
+		chart.PredictionNames(len(s.predicted)))
 	if totals.Labels, err = chart.ParseLabels(s.labels, names); err != nil {
 		return cli.Usage("--label %w", err)
 	}

@@ -33,8 +33,8 @@ const (
 )
 
 func registerLabels(cmd *cobra.Command, labels *[]string) {
-	cmd.Flags().StringArrayVar(labels, "label", nil, "`NAME=LABEL` relabels a lock, a quantity, a --find, or the "+
-		"vertical axis of a kind of plot in a sweep's figures; repeatable")
+	cmd.Flags().StringArrayVar(labels, "label", nil, "`NAME=LABEL` relabels a lock, a quantity, a --find, "+
+		"\"predicted\", or the vertical axis of a kind of plot in a sweep's figures; repeatable")
 }
 
 func registerPredictions(cmd *cobra.Command, formulas *[]string) {
@@ -131,7 +131,8 @@ func (p *plotCommand) redraw(cmd *cobra.Command, file, folder string) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
-	if totals.Labels, err = chart.ParseLabels(p.labels, totals.Names()); err != nil {
+	names := slices.Concat(totals.Names(), chart.PredictionNames(len(p.predicted)))
+	if totals.Labels, err = chart.ParseLabels(p.labels, names); err != nil {
 		return cli.Usage("--label %w", err)
 	}
 	if len(p.locks) > 0 {
