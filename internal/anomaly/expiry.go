@@ -165,7 +165,9 @@ func (s *serverEvents) leaseExpiryBy(clock *history.Clock, server string, h *hol
 		ttl := min(clock.Span(e.Time, renewedUntil(e)-e.Time), guaranteed)
 		if e.Time+ttl > onRightClock {
 			onRightClock = e.Time + ttl
-			x.Time, x.Renewed = clock.Passes(e.Time, ttl), e.Index > h.grant.Index
+			// The clock can change in the same instant, before the renewal or after it.
+			x.Time = min(clock.Passes(e.Time, ttl), clock.Passes(e.Time-1, ttl+1))
+			x.Renewed = e.Index > h.grant.Index
 		}
 	}
 	x.ByWrongClock = (x.Time - onRightClock).Abs() > margin(lease)

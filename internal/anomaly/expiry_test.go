@@ -98,6 +98,10 @@ func TestExpiries(t *testing.T) {
 			lease(105),
 		},
 
+		{
+			"a step right after a renewal", held().prolong(60, 1, 100, one).step(60, 300, "redis").lock(61, 2), true,
+			Expiry{Node: "c1", Time: 60, Renewed: true, ByWrongClock: true},
+		},
 		{"a fast clock", held().clock("", reading(0, 0), reading(1000, 5000)).lock(30, 2), true, stepped(29)},
 		{"within a fast lease", held().clock("", reading(0, 0), reading(1000, 5000)).lock(28, 2), false, stepped(29)},
 		{"a slow clock", held().clock("", reading(0, 0), reading(1000, 500)).lock(150, 2), false, stepped(200)},
