@@ -32,7 +32,9 @@ func (tl *Timeline) gaveUpWaiting(o *operation) bool {
 // its acquire and ends within its release, or a lease later. What the faults have left there also keeps it taken.
 func (tl *Timeline) takenByOthers(o *operation) bool {
 	called, lease := tl.Events[o.call].Time, tl.Header.Lease
-	if len(tl.impacts) > 0 && called < tl.Events[tl.healed].Time+tolerance.LeftoverLeases*lease {
+	if tl.healed == none { // packet loss can leave a key at any time
+		return true
+	} else if len(tl.impacts) > 0 && called < tl.Events[tl.healed].Time+tolerance.LeftoverLeases*lease {
 		return true
 	}
 	return slices.ContainsFunc(tl.locks[o.lock].holds, func(held claim) bool {
