@@ -93,7 +93,7 @@ func (t *table) cellFor(l lock, col *column, maker *cases.Maker) (*cell, error) 
 		return nil, fmt.Errorf("%s: each lock would get cases of its own; remove the key \"cases\"", s.Word())
 	}
 	s.BlackBox, s.AsDeployed, s.RealTiming = true, true, true
-	if !col.BuiltIn { // the cases of a built-in column aim at one phase of ZooKeeper's tick
+	if col.OfUser { // the built-in cases aim at one phase of ZooKeeper's tick
 		s.Timing = scenarios.MeasuredTiming
 	}
 	if s.Servers > 1 && !l.entry.Library {

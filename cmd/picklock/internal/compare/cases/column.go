@@ -37,6 +37,8 @@ type Column struct {
 	Text []byte
 	// BuiltIn says that it is one of Names.
 	BuiltIn bool
+	// OfUser says that it is a file, and neither a built-in column nor one of their cases.
+	OfUser bool
 
 	forms []form
 }
@@ -100,6 +102,7 @@ func read(word string) (c *Column, err error) {
 	case !strings.ContainsAny(word, `./\`):
 		err = cli.Usage("no fault is named %q: want a .yaml file, or one of %s", word, strings.Join(Names, ", "))
 	default:
+		c.OfUser = true
 		c.Text, err = document.Read(word, "scenario")
 	}
 	if err != nil {
