@@ -43,7 +43,7 @@ func (t *SweepTotals) HeatMaps() (all []NamedFigure) {
 		whole, _ := newSweep(t, h.kind) // it has the same runs
 		least, most := math.Inf(1), 0.0 // all locks share one scale
 		shown := whole.only(func(c *sweepCell) bool { return !c.setApart })
-		for _, value := range shown.only(whole.scaleOfAxes(h.kind)).measured(h.point) {
+		for _, value := range shown.only(whole.scaleSetters(h.kind)).measured(h.point) {
 			least, most = min(least, value), max(most, value)
 		}
 		for _, lock := range t.locks() {

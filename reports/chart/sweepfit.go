@@ -3,7 +3,6 @@ package chart
 import (
 	"errors"
 	"math"
-	"slices"
 	"strings"
 
 	"gonum.org/v1/plot/plotter"
@@ -14,13 +13,6 @@ const (
 	// edgeInset, a fraction of an axis, keeps the mark of such a point clear of the frame.
 	edgeInset = 0.025
 )
-
-// scaleOfAxes returns a test of whether a point counts for the axes and the colour scale. An unsafe point has a true
-// value, so only one that is marked as stuck may lie beyond them.
-func (s *sweep) scaleOfAxes(k *sweepKind) func(*sweepCell) bool {
-	sets := s.scaleSetters(k)
-	return func(c *sweepCell) bool { return sets(c) || !slices.Contains(k.flawsOf(c), stuckFlaw) }
-}
 
 // bar is the part of a point's interval that an axis makes room for. On a logarithmic one a very wide interval is cut,
 // or it would flatten all lines.

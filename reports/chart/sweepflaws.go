@@ -100,15 +100,15 @@ func flawWords(flaws []*flaw) string {
 	return strings.Join(words, ", ")
 }
 
-// scaleSetters returns a test of whether a point counts for the axes and the colour scale. A marked one does not,
+// scaleSetters returns a test of whether a point counts for the axes and the colour scale. A stuck one does not,
 // unless the others give no scale: they are all zero, or make less than half a line.
 func (s *sweep) scaleSetters(k *sweepKind) func(*sweepCell) bool {
-	unmarked := func(c *sweepCell) bool { return len(k.flawsOf(c)) == 0 }
-	values := s.only(unmarked).measured(k.point)
+	working := func(c *sweepCell) bool { return !slices.Contains(k.flawsOf(c), stuckFlaw) }
+	values := s.only(working).measured(k.point)
 	if 2*len(values) < len(s.values) || slices.Max(values) == 0 {
 		return func(*sweepCell) bool { return true }
 	}
-	return unmarked
+	return working
 }
 
 // flawWarning names the points with each flaw, also those that have no value to mark; "" if there are none.

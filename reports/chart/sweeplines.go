@@ -33,7 +33,7 @@ type lines struct {
 	*Figure
 
 	kind      *sweepKind
-	setsScale func(*sweepCell) bool // see scaleOfAxes
+	setsScale func(*sweepCell) bool // see scaleSetters
 	ceiling   float64               // no value can exceed it
 
 	curves         []drawnLine
@@ -79,7 +79,7 @@ func (s *sweep) newLines(k *sweepKind, title string, x, y axis, columns ...strin
 		rows: [][]string{slices.Concat([]string{"implementation", s.first.Quantity, "figure"}, columns, []string{"runs"})},
 	}
 	return &lines{
-		Figure: f, kind: k, setsScale: s.scaleOfAxes(k), ceiling: cmp.Or(y.high, math.Inf(1)), full: s.full,
+		Figure: f, kind: k, setsScale: s.scaleSetters(k), ceiling: cmp.Or(y.high, math.Inf(1)), full: s.full,
 		lack: s.lackOfIntervals(k),
 	}
 }
@@ -379,7 +379,7 @@ func (l *lines) explain(dodged bool) {
 
 // againstQuantity draws a line for each lock.
 func againstQuantity(s *sweep, k *sweepKind) (*Figure, error) {
-	l, places := s.overQuantity(k, k.title, k.y, s.only(s.scaleOfAxes(k)).measured(k.point))
+	l, places := s.overQuantity(k, k.title, k.y, s.only(s.scaleSetters(k)).measured(k.point))
 	what, nonzero := "", false
 	if l.caption = k.note + meansNote; k.quantile > 0 {
 		l.caption, what = s.percentilesNote(k), fmt.Sprint("p", k.quantile/10)
