@@ -14,6 +14,10 @@ func TestSoundLockIsLinearizableUnderEveryClock(t *testing.T) {
 	forEachSeed(t, func(g *generator) {
 		g.drawWorkload(soundLocks...)
 		drawn := g.drawFaults(kinds)
+		if g.random.IntN(2) == 0 { // in the instant of a request
+			moment := g.oneOf("winning request of acquire", "request #1 of renewal")
+			drawn = append(drawn, g.fill("clock SERVER step SIGNSPAN after "+moment+" of CLIENT"))
+		}
 		if g.replicas && !g.onZooKeeper() { // leases then pass on the clock of the replica
 			drawn = append(drawn, g.fill("fail over SERVER losing nothing AT"))
 		}

@@ -45,7 +45,9 @@ func TestSpellingsOfAFaultAgree(t *testing.T) {
 		pair := pairs[g.random.IntN(len(pairs))]
 		words := []any{g.fill("MACHINE"), g.fill("SERVER"), g.fill("SIGN"), g.fill("SPAN"), g.fill("AT")}
 		one, other := g.scenario(fmt.Sprintf(pair[0], words...)), g.scenario(fmt.Sprintf(pair[1], words...))
-		if a, b := g.sweep(one), g.sweep(other); a != b {
+		a, b := g.sweep(one), g.sweep(other)
+		// The order in which links are named decides ties, by a nanosecond.
+		if a.withoutLength() != b.withoutLength() || (a.Longest-b.Longest).Abs() > time.Microsecond {
 			g.violation(one, "it has %+v, but %+v with %s", a, b, other.Faults[0])
 		}
 	})
@@ -63,11 +65,14 @@ func TestTinyFaultChangesNothing(t *testing.T) {
 	})
 }
 
-// On ZooKeeper a later start is another run, since pings use up drawn latencies. The same holds under packet loss.
+// On ZooKeeper a later start is another run, since pings use up drawn latencies. The same holds under packet loss,
+// and for a restarted client, which repeats its first wait.
 func TestLaterStartChangesNothing(t *testing.T) {
 	forEachSeed(t, func(g *generator) {
 		g.drawWorkload("redis/getset", "redis/getset-classic", "redis/getset-repaired", "redis/setnx-px", usersLock)
-		drawn := g.drawFaults(slices.DeleteFunc(faults.Kinds(), func(k faults.Kind) bool { return k == faults.Drop }))
+		drawn := g.drawFaults(slices.DeleteFunc(faults.Kinds(), func(k faults.Kind) bool {
+			return k == faults.Drop || k == faults.Restart
+		}))
 		later, err := g.parse(drawn, time.Minute)
 		if err != nil {
 			t.Fatal(err)
