@@ -163,7 +163,8 @@ func (l *Locker) Acquire(ctx context.Context, name string) (impl.Hold, error) {
 }
 
 // TryAcquire is like Acquire, but does not wait. The error matches ErrTaken only if Redis has said so. A key that a
-// failed call of this Locker has left does not count: TryAcquire removes it, or returns another error.
+// failed call or a released hold of this Locker has left does not count: TryAcquire removes it, or returns another
+// error. It first waits for a release that is still under way.
 func (l *Locker) TryAcquire(ctx context.Context, name string) (impl.Hold, error) {
 	return l.core.TryAcquire(ctx, name)
 }

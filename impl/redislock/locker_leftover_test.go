@@ -3,7 +3,9 @@ package redislock
 import (
 	"context"
 	"errors"
+	"math/rand/v2"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -85,4 +87,111 @@ func TestTryAcquirePassesItsOwnLeftover(t *testing.T) {
 			})
 		})
 	}
+}
+
+// stepHook calls step before each request is sent, and before its reply is returned.
+type stepHook struct {
+	*slowRelease
+
+	step func(cmd redis.Cmder, replied bool)
+}
+
+func (h stepHook) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
+	return func(ctx context.Context, cmd redis.Cmder) error {
+		h.step(cmd, false)
+		defer h.step(cmd, true)
+		return next(ctx, cmd)
+	}
+}
+
+// lockerWithSteps has loaded its scripts before the first step.
+func lockerWithSteps(l *link, step func(cmd redis.Cmder, replied bool)) *Locker {
+	client := l.client(0)
+	locks := newLocker(l.t, client)
+	succeed(l.t, mustAcquire(l.t, locks, "job").Release(l.t.Context()))
+	client.AddHook(stepHook{step: step})
+	return locks
+}
+
+func TestLoneCallerIsNeverRefusedAfterItsContextEnded(t *testing.T) {
+	const steps = 6 // two for each request, and one before each of the two calls
+	for seed := range uint64(20 * steps) {
+		withLink(t, func(t *testing.T, l *link) {
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			var mutex sync.Mutex
+			random, left := rand.New(rand.NewPCG(seed, 0)), int(seed%steps)
+			delays := []time.Duration{0, 0, time.Millisecond, 50 * time.Millisecond}
+			step := func(redis.Cmder, bool) {
+				mutex.Lock()
+				delay := delays[random.IntN(len(delays))]
+				if left == 0 {
+					cancel()
+				}
+				left--
+				mutex.Unlock()
+				time.Sleep(delay)
+			}
+			locks := lockerWithSteps(l, step)
+			acquire := locks.Acquire
+			if seed/steps%2 == 0 {
+				acquire = locks.TryAcquire
+			}
+			step(nil, false)
+			if hold, err := acquire(ctx, "job"); err == nil {
+				step(nil, false)
+				if err := hold.Release(ctx); errors.Is(err, ErrLost) {
+					t.Errorf("seed %d: %v", seed, err)
+				}
+			}
+			hold, err := locks.TryAcquire(t.Context(), "job")
+			if err != nil {
+				t.Fatalf("seed %d: the next call got %v", seed, err)
+			}
+			time.Sleep(time.Second) // no cleanup may take the new key
+			succeed(t, hold.Release(t.Context()))
+		})
+	}
+}
+
+// The reply to the first attempt takes 4 s, so a second one wins. The late reply then arrives during the release.
+func TestLateReplyDoesNotOvertakeTheRelease(t *testing.T) {
+	withLink(t, func(t *testing.T, l *link) {
+		var acquired, released atomic.Bool
+		locks := lockerWithSteps(l, func(cmd redis.Cmder, replied bool) {
+			isRelease := strings.Contains(cmd.String(), " "+defaultPrefix+" ")
+			if isRelease && !replied && released.CompareAndSwap(false, true) {
+				time.Sleep(time.Second)
+			} else if !isRelease && replied && acquired.CompareAndSwap(false, true) {
+				time.Sleep(4 * time.Second)
+			}
+		})
+		succeed(t, locks.Do(t.Context(), "job", func(context.Context, int64) error {
+			time.Sleep(200 * time.Millisecond)
+			return nil
+		}))
+	})
+}
+
+// Goroutines that share a Locker are each other's rivals, also while one of them releases.
+func TestRefusalBesideOwnHoldsIsErrTaken(t *testing.T) {
+	withLink(t, func(t *testing.T, l *link) {
+		locks := lockerWithSteps(l, func(redis.Cmder, bool) { time.Sleep(time.Millisecond) })
+		var callers sync.WaitGroup
+		for i := range 8 {
+			callers.Go(func() {
+				for range 30 {
+					time.Sleep(time.Duration(i) * 300 * time.Microsecond)
+					hold, err := locks.TryAcquire(t.Context(), "job")
+					if err == nil {
+						err = hold.Release(t.Context())
+					}
+					if err != nil && !errors.Is(err, ErrTaken) {
+						t.Error(err)
+					}
+				}
+			})
+		}
+		callers.Wait()
+	})
 }

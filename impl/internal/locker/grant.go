@@ -31,6 +31,8 @@ type Grant struct {
 	failure  error  // of the latest renewal
 	loss     error
 	release  *releaseAttempt // the current or final one; nil before the last hold is released
+
+	onRelease func(held bool)
 }
 
 // NewGrant starts to watch a deadline, which must come before the server can admit a rival. free is called after the

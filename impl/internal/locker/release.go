@@ -27,11 +27,12 @@ func (g *Grant) discard(name string) {
 	}
 }
 
-// WasHeld reports whether a caller has received the grant.
-func (g *Grant) WasHeld() bool {
+// OnRelease has begun called when the release of the grant begins, before any caller returns from it. held says that a
+// caller has received the grant. begun must not call the grant.
+func (g *Grant) OnRelease(begun func(held bool)) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	return g.held
+	g.onRelease = begun
 }
 
 // beginReleaseLocked ends the grant, unless that was done before. If it reports true, runRelease must follow.
@@ -41,6 +42,9 @@ func (g *Grant) beginReleaseLocked() bool {
 	}
 	g.stopLocked()
 	g.release = &releaseAttempt{done: make(chan struct{})}
+	if g.onRelease != nil {
+		g.onRelease(g.held)
+	}
 	g.runtime.begin()
 	close(g.vacated)
 	return true

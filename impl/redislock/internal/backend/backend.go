@@ -99,7 +99,7 @@ func New(r *locker.Runtime, env impl.Environment, c Config, lockKey func(string)
 	}
 	if c.Pool != nil {
 		b.admission.client, b.random = c.Pool, env.Random
-		b.leftovers = &leftovers{byName: map[string][]*claim{}}
+		b.leftovers = &leftovers{byName: map[string]map[string]*claim{}}
 	}
 	b.wakeups = newWakeups(r, c.Prefix+id)
 	if _, subscribes := env.Redis.(impl.RedisSubscriber); subscribes {

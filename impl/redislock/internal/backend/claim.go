@@ -40,6 +40,8 @@ type claim struct {
 	// may then have the lock without knowing it.
 	inDoubt atomic.Bool
 	ended   atomic.Bool
+
+	leftover leftover
 }
 
 // position is what a refused attempt has learned; see AcquireScript.
@@ -84,8 +86,9 @@ func (c *claim) finish(err error) {
 
 // scriptReply is the reply to the acquire or release script.
 type scriptReply struct {
-	value  any
-	resent bool // the script may have run before, and may run again
+	value    any
+	resent   bool // the script may have run before, and may run again
+	returned bool // false if the request was abandoned
 }
 
 // send runs the acquire or release script. The client does not resend it after ctx has ended.
@@ -100,7 +103,7 @@ func (c *claim) send(ctx context.Context, s *goredis.Script, args ...any) (scrip
 	if c.ledger != "" && goredis.Replied(err, "CROSSSLOT") {
 		err = goredis.ErrGraceOnCluster
 	}
-	return scriptReply{reply, server.Resent}, err
+	return scriptReply{value: reply, resent: server.Resent, returned: true}, err
 }
 
 // attempt runs the acquire script once. A refusal is ErrTaken, and with wait it keeps a place in the queue.
@@ -145,6 +148,9 @@ func (c *claim) ask(ctx context.Context, wait bool) (any, error) {
 		}
 		return c.send(ctx, c.scripts.acquire, c.leaseArg, goredis.Millis(place), c.offerArg, number)
 	}, c.undoLateGrant)
+	if !reply.returned {
+		c.leftovers.pin(c) // until undoLateGrant
+	}
 	if err != nil || reply.resent {
 		c.inDoubt.Store(true)
 	}
@@ -156,7 +162,9 @@ func (c *claim) ask(ctx context.Context, wait bool) (any, error) {
 
 // undoLateGrant frees a lock that an abandoned attempt has won in spite of the cleanup, whose tombstone can be dropped.
 func (c *claim) undoLateGrant(reply scriptReply, _ error) {
+	defer c.leftovers.unpin(c)
 	if _, granted := reply.value.(int64); granted && c.ended.Load() {
+		c.leftovers.awaitRelease(c.runtime.Context, c)
 		c.cleanUp(c)
 	}
 }
@@ -173,6 +181,7 @@ func (c *claim) accept(ctx context.Context, token int64, ttl time.Duration) (*lo
 	}
 	h := &heldKey{claim: c, token: token}
 	h.grant = c.runtime.NewGrant(token, c.deadline(since, ttl), h.free)
+	h.grant.OnRelease(func(held bool) { c.leftovers.add(c, held) })
 	c.renewals.add(h, since, ttl)
 	return h.grant, nil
 }
@@ -244,7 +253,7 @@ func (c *claim) release(ctx context.Context) (gone bool, err error) {
 // withdraw removes the place or the key of a failed call, in the background, until those have expired anyway.
 func (c *claim) withdraw() {
 	c.ended.Store(true)
-	c.leftovers.add(c)
+	c.leftovers.add(c, false)
 	began, crowded := c.runtime.Clock.Now(), c.cleanups.Add(1) > maxCleanups
 	c.runtime.Retry(func(ctx context.Context) bool {
 		slot, err := c.admitCleanup(ctx)
@@ -258,11 +267,20 @@ func (c *claim) withdraw() {
 		}
 		if done {
 			c.cleanups.Add(-1)
-			c.leftovers.remove(c)
+			c.endCleanup(err)
 			c.wakeups.remove(c.id)
 		}
 		return done
 	})
+}
+
+// endCleanup keeps the claim among the leftovers for as long as a key can last that the cleanup has failed to remove.
+func (c *claim) endCleanup(err error) {
+	if err == nil || goredis.Permanent(err) || c.leftovers == nil {
+		c.leftovers.unpin(c)
+		return
+	}
+	c.runtime.Clock.AfterFunc(c.Lease, func() { c.leftovers.unpin(c) })
 }
 
 // heldKey is a claim that has the lock.
@@ -276,16 +294,10 @@ type heldKey struct {
 
 // free implements locker.Free.
 func (h *heldKey) free(ctx context.Context) (retry bool, err error) {
-	// A holder's first release must find the key as it was, to tell whether it was lost.
-	isLeftover := h.released || !h.grant.WasHeld()
-	if isLeftover {
-		h.leftovers.add(h.claim)
-	}
 	defer func() {
-		if retry {
-			h.leftovers.add(h.claim)
-		} else if isLeftover {
-			h.leftovers.remove(h.claim)
+		h.leftovers.released(h.claim)
+		if !retry {
+			h.leftovers.unpin(h.claim)
 		}
 	}()
 	gone, err := h.release(ctx)

@@ -1,100 +1,161 @@
 package backend
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"slices"
 	"strings"
 	"sync"
 
 	"github.com/picklock-dev/picklock/impl/internal/locker"
 )
 
-// leftovers are the claims whose callers have gone, and whose keys or places are still being removed in the
-// background. Redis cannot tell them from a rival's. The methods of a nil value do nothing.
+// leftovers are the claims that may still have a key or a place, although their callers have let go of them. Redis
+// cannot tell those from a rival's. A claim is listed before its caller returns, and for as long as anything pins it.
+//
+// The Locker's ID in a key is not enough to call it a leftover, because the clones of a process share that ID.
+// The methods of a nil value do nothing.
 type leftovers struct {
 	mutex  sync.Mutex // never held across a wait
-	byName map[string][]*claim
+	byName map[string]map[string]*claim
+	// releases counts the holds whose release has begun.
+	releases uint64
+}
+
+// leftover is the state of a claim that leftovers guards.
+type leftover struct {
+	letGo bool
+	// pins counts its cleanups, its release, and its abandoned requests that have not returned.
+	pins int
+	// releaseNumber is 0 unless a caller has held it. Then firstRelease is closed when the first attempt has ended.
+	releaseNumber uint64
+	firstRelease  chan struct{}
 }
 
 var errLeftovers = errors.New("earlier calls of this Locker are still being removed from the queue; try again")
 
-func (l *leftovers) add(c *claim) {
+func (l *leftovers) update(c *claim, change func(*leftover)) {
 	if l == nil {
 		return
 	}
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
-	if !slices.Contains(l.byName[c.name], c) {
-		l.byName[c.name] = append(l.byName[c.name], c)
-	}
-}
-
-func (l *leftovers) remove(c *claim) {
-	if l == nil {
+	change(&c.leftover)
+	claims := l.byName[c.name]
+	if c.leftover.letGo && c.leftover.pins > 0 {
+		if claims == nil {
+			claims = map[string]*claim{}
+			l.byName[c.name] = claims
+		}
+		claims[c.id] = c
 		return
 	}
-	l.mutex.Lock()
-	defer l.mutex.Unlock()
-	l.byName[c.name] = slices.DeleteFunc(l.byName[c.name], func(other *claim) bool { return other == c })
-	if len(l.byName[c.name]) == 0 {
+	delete(claims, c.id)
+	if len(claims) == 0 {
 		delete(l.byName, c.name)
 	}
 }
 
-func (l *leftovers) of(name string) []*claim {
+func (l *leftovers) pin(c *claim)   { l.update(c, func(s *leftover) { s.pins++ }) }
+func (l *leftovers) unpin(c *claim) { l.update(c, func(s *leftover) { s.pins-- }) }
+
+// add lists and pins a claim whose caller has let go of it. held says that a release by its holder follows.
+func (l *leftovers) add(c *claim, held bool) {
+	l.update(c, func(s *leftover) {
+		s.letGo = true
+		s.pins++
+		if held {
+			l.releases++
+			s.releaseNumber, s.firstRelease = l.releases, make(chan struct{})
+		}
+	})
+}
+
+// released ends the holder's first attempt to release.
+func (l *leftovers) released(c *claim) {
+	l.update(c, func(s *leftover) {
+		if s.firstRelease != nil {
+			close(s.firstRelease)
+			s.firstRelease = nil
+		}
+	})
+}
+
+// awaitRelease keeps a cleanup from overtaking that attempt, which would then take the missing key for a loss.
+func (l *leftovers) awaitRelease(ctx context.Context, c *claim) (ended bool) {
+	var attempt chan struct{}
+	l.update(c, func(s *leftover) { attempt = s.firstRelease })
+	return attempt == nil || c.runtime.Await(ctx, attempt, c.Lease+c.timeout)
+}
+
+// count returns how many a name has, and how many releases have begun so far.
+func (l *leftovers) count(name string) (claims int, releases uint64) {
 	if l == nil {
-		return nil
+		return 0, 0
 	}
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
-	return slices.Clone(l.byName[name])
+	return len(l.byName[name]), l.releases
 }
 
-// attemptPastLeftovers is an attempt that does not wait. If a leftover may have caused a refusal, it removes that and
-// asks again.
+// find returns the leftover with an ID, or nil. It skips a claim that was still held after so many releases had begun.
+func (l *leftovers) find(name, id string, releases uint64) *claim {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	c := l.byName[name][id]
+	if c == nil || c.leftover.releaseNumber > releases {
+		return nil
+	}
+	return c
+}
+
+// attemptPastLeftovers is an attempt that does not wait. If a leftover is in the way, it removes that and asks again.
 func (c *claim) attemptPastLeftovers(ctx context.Context) (*locker.Grant, error) {
-	const spareRounds = 4 // for the calls that end meanwhile
-	suspects := c.leftovers.of(c.name)
-	for range len(suspects) + spareRounds {
+	const spareRounds = 4 // for the calls that fail meanwhile
+	// Each of the earlier leftovers can cause one refusal, and be gone before it is looked for.
+	earlier, releases := c.leftovers.count(c.name)
+	for range earlier + spareRounds {
 		grant, _, err := c.attempt(ctx, false)
 		if err != locker.ErrTaken {
 			return grant, err
 		}
-		// The refusal can have come just before a cleanup that has ended since.
-		leftover, err := c.leftoverInTheWay(ctx, append(c.leftovers.of(c.name), suspects...))
+		if now, _ := c.leftovers.count(c.name); earlier+now == 0 {
+			return nil, locker.ErrTaken
+		}
+		id, err := c.idInTheWay(ctx)
 		if err != nil {
 			return nil, err
 		}
-		if leftover == nil {
-			return nil, locker.ErrTaken
+		mayBeGone := earlier > 0 && (id == "" || strings.HasPrefix(id, c.Backend.id))
+		earlier = max(earlier-1, 0)
+		if blocking := c.leftovers.find(c.name, id, releases); blocking != nil {
+			err = blocking.remove(ctx)
+		} else if !mayBeGone {
+			err = locker.ErrTaken
 		}
-		if _, err := call(ctx, c.Backend, leftover.release, nil); err != nil {
+		if err != nil {
 			return nil, err
 		}
-		c.leftovers.remove(leftover)
-		suspects = c.leftovers.of(c.name)
 	}
 	return nil, errLeftovers
 }
 
-// leftoverInTheWay returns the suspect that has the lock key, or nil if somebody else has it. Without a key, any
-// suspect may have the first place in the queue.
-func (c *claim) leftoverInTheWay(ctx context.Context, suspects []*claim) (*claim, error) {
-	if len(suspects) == 0 {
-		return nil, nil
-	}
+// idInTheWay returns the ID in the lock key, or else that of the first waiter, or "".
+func (c *claim) idInTheWay(ctx context.Context) (string, error) {
+	keys := Keys(c.key)
 	reply, err := call(ctx, c.Backend, func(ctx context.Context) (any, error) {
-		return c.scripts.holder.Run(ctx, c.redis, []string{c.key})
+		return c.scripts.holder.Run(ctx, c.redis, keys[:2])
 	}, nil)
-	if err != nil {
-		return nil, err
-	}
 	value, _ := reply.(string)
-	for _, suspect := range suspects {
-		if value == "" || strings.HasPrefix(value, suspect.id+" ") {
-			return suspect, nil
-		}
+	id, _, _ := strings.Cut(value, " ")
+	return id, err
+}
+
+// remove frees what a leftover has, on behalf of a caller that it blocks.
+func (c *claim) remove(ctx context.Context) error {
+	if !c.leftovers.awaitRelease(ctx, c) {
+		return cmp.Or(ctx.Err(), errLeftovers)
 	}
-	return nil, nil
+	_, err := call(ctx, c.Backend, c.release, nil)
+	return err
 }

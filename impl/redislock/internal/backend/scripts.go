@@ -175,8 +175,9 @@ end
 return {redis.call('GET', KEYS[1]) or '', waiters}
 `
 
-// holderScript returns the value of the lock key, or "". Unlike a plain GET, it is never routed to a replica.
-const holderScript = `return redis.call('GET', KEYS[1]) or ''`
+// holderScript returns the value of the lock key, or else the first waiter, or "". Unlike plain reads, it is never
+// routed to a replica.
+const holderScript = `return redis.call('GET', KEYS[1]) or redis.call('ZRANGE', KEYS[2], 0, 0)[1] or ''`
 
 type queueScripts struct{ acquire, release, renew, inspect, holder *goredis.Script }
 
