@@ -195,3 +195,34 @@ func TestRefusalBesideOwnHoldsIsErrTaken(t *testing.T) {
 		callers.Wait()
 	})
 }
+
+func TestLeftoversDoNotProlongARefusal(t *testing.T) {
+	withLink(t, func(t *testing.T, l *link) {
+		var stalled atomic.Bool
+		var others atomic.Int64
+		locks := lockerWithSteps(l, func(cmd redis.Cmder, replied bool) {
+			if !strings.Contains(cmd.String(), " "+defaultPrefix+" ") {
+				others.Add(1)
+			} else if !replied && stalled.Load() {
+				time.Sleep(time.Second)
+			}
+		})
+		hold := mustAcquire(t, locks, "job")
+		ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
+		defer cancel()
+		stalled.Store(true)
+		var waiters sync.WaitGroup
+		for range 8 {
+			waiters.Go(func() { _, _ = locks.Acquire(ctx, "job") })
+		}
+		waiters.Wait()
+		others.Store(0)
+		_, err := locks.TryAcquire(t.Context(), "job")
+		// Two attempts and two lookups, of which one loads its script. Each request has two steps.
+		if steps := others.Load(); !errors.Is(err, ErrTaken) || steps > 10 {
+			t.Errorf("got %v after %d steps", err, steps)
+		}
+		stalled.Store(false)
+		succeed(t, hold.Release(t.Context()))
+	})
+}

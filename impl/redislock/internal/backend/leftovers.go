@@ -114,6 +114,7 @@ func (c *claim) attemptPastLeftovers(ctx context.Context) (*locker.Grant, error)
 	const spareRounds = 4 // for the calls that fail meanwhile
 	// Each of the earlier leftovers can cause one refusal, and be gone before it is looked for.
 	earlier, releases := c.leftovers.count(c.name)
+	previous := ""
 	for range earlier + spareRounds {
 		grant, _, err := c.attempt(ctx, false)
 		if err != locker.ErrTaken {
@@ -126,8 +127,9 @@ func (c *claim) attemptPastLeftovers(ctx context.Context) (*locker.Grant, error)
 		if err != nil {
 			return nil, err
 		}
-		mayBeGone := earlier > 0 && (id == "" || strings.HasPrefix(id, c.Backend.id))
-		earlier = max(earlier-1, 0)
+		// An ID of this Locker that is in the way twice, and is not listed, belongs to a live call.
+		mayBeGone := earlier > 0 && (id == "" || id != previous && strings.HasPrefix(id, c.Backend.id))
+		earlier, previous = max(earlier-1, 0), id
 		if blocking := c.leftovers.find(c.name, id, releases); blocking != nil {
 			err = blocking.remove(ctx)
 		} else if !mayBeGone {
