@@ -63,7 +63,7 @@ func ReadRun(cmd *cobra.Command, source string) (*reports.Run, error) {
 		return nil, err
 	}
 	if r.Format != foreign.Picklock || r.Ignored != nil {
-		for _, assumed := range r.Assumed {
+		for _, assumed := range r.Assumed.Texts() {
 			WriteLine(cmd.ErrOrStderr(), "", name+": assumed: "+assumed)
 		}
 	}

@@ -2,24 +2,73 @@ package foreign
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
+// Assumption is a decision about something that a file does not state. Code looks at its kind, and people at its text.
+type Assumption struct {
+	Kind AssumptionKind
+	Text string
+}
+
+// AssumptionKind identifies an assumption on which a later step depends, or which it can withdraw.
+type AssumptionKind int
+
+// The kinds of assumption.
 const (
-	noLease         = "no lease is known: a hold lasts until it is released or reported lost"
-	noTimes         = "no times are known: events are shown a millisecond apart, in the order of the file"
+	Remark             AssumptionKind = iota // nothing depends on it
+	NoTimes                                  // the order of the lines is the order of the events
+	NoLease                                  // holds do not expire
+	DerivedDeadlines                         // a client relies on its hold for one lease
+	SeparateClients                          // each process is a client
+	OneLock                                  // the calls without a key share a lock
+	IgnoredName                              // a value does not name a lock
+	IgnoredToken                             // a value is not a fencing token
+	InconclusiveErrors                       // a lock operation that fails with an error is no refusal
+	InconclusiveCAS                          // a failed cas is no refusal
+)
+
+// Assumptions lists each assumption once, in the order in which they were made.
+type Assumptions []Assumption
+
+// Has reports whether there is an assumption of a kind.
+func (a Assumptions) Has(kind AssumptionKind) bool {
+	return slices.ContainsFunc(a, func(assumed Assumption) bool { return assumed.Kind == kind })
+}
+
+// Texts returns the sentences to print. The result is never nil.
+func (a Assumptions) Texts() []string {
+	texts := make([]string, len(a))
+	for i, assumed := range a {
+		texts[i] = assumed.Text
+	}
+	return texts
+}
+
+func (a *Assumptions) add(kind AssumptionKind, text string) {
+	if assumed := (Assumption{kind, text}); !slices.Contains(*a, assumed) {
+		*a = append(*a, assumed)
+	}
+}
+
+func (a *Assumptions) withdraw(kind AssumptionKind) {
+	*a = slices.DeleteFunc(*a, func(assumed Assumption) bool { return assumed.Kind == kind })
+}
+
+func (r *Recording) remark(text string) { r.Assumed.add(Remark, text) }
+
+const (
 	ignoredKey      = "line %d: the unknown key %.60q is ignored"
 	separateClients = "each process is a separate client"
-	separateThreads = separateClients + ", although some name the same owner"
-	oneLock         = "all operations without a key are on one lock, named " + DefaultLock
 )
 
 // newRecording adds the assumptions that do not depend on the format.
-func newRecording(h history.History, format Format, assumed []string) *Recording {
+func newRecording(h history.History, format Format, assumed Assumptions) *Recording {
 	r := &Recording{History: h, Format: format, Object: objectOf(&h), Assumed: assumed}
-	assume := func(text string, args ...any) { r.Assumed = append(r.Assumed, fmt.Sprintf(text, args...)) }
+	assume := func(text string, args ...any) { r.remark(fmt.Sprintf(text, args...)) }
 	for _, ignored := range h.Ignored {
 		if ignored.Operation == "" {
 			assume(ignoredKey, ignored.Line, ignored.Key)
@@ -52,12 +101,12 @@ func newRecording(h history.History, format Format, assumed []string) *Recording
 		assume("%s without a return may take effect at any later time, or never", quantity.Plural(len(open), "call"))
 	}
 	if r.Object == Lock && !leased {
-		assume(noLease)
+		r.Assumed.add(NoLease, "no lease is known: a hold lasts until it is released or reported lost")
 	}
 	if shared && !h.Header.OwnersAreClients {
-		assume(separateThreads)
+		r.Assumed.add(SeparateClients, separateClients+", although some name the same owner")
 	} else if len(owners) == 0 {
-		assume(separateClients)
+		r.Assumed.add(SeparateClients, separateClients)
 	}
 	return r
 }

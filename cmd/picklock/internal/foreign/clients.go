@@ -54,15 +54,15 @@ func (in *interpretation) identifyClients() error {
 	joined, sharesHolds := in.firstJoined(g), in.sharesHolds(g)
 	switch {
 	case joined == nil && in.Client == ByWorker:
-		in.assume("no process is numbered as the successor of another, so --client worker changes nothing")
+		in.remark("no process is numbered as the successor of another, so --client worker changes nothing")
 	case joined == nil:
 	case in.Client != "", sharesHolds && (g.kind == ByOwner || in.AnyoneReleases):
 		for i := range in.calls {
 			in.calls[i].setOwner(g.clients[i])
 		}
 		in.Header.OwnersAreClients = true
-		in.withdraw(separateClients, separateThreads)
-		in.assume(g.assumption + "; --client process changes that")
+		in.Assumed.withdraw(SeparateClients)
+		in.remark(g.assumption + "; --client process changes that")
 	default:
 		in.ask(fmt.Sprintf("%s: process %d may share the holds of another process of its %s", in.where(joined.begin),
 			joined.Process, g.kind), fmt.Sprintf("pass --client %s if it does, or else --client process", g.kind),

@@ -2,7 +2,6 @@ package foreign
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -39,10 +38,10 @@ func (m *importer) classifyFailure(e *entry) {
 	case e.classified:
 	case failedWithError(&e.Event):
 		e.Inconclusive = true
-		m.assume(failedCall)
+		m.assumed.add(InconclusiveErrors, failedCall)
 	case e.F == cas && e.Type == history.Fail:
 		e.Inconclusive = true
-		m.assume(failedCAS)
+		m.assumed.add(InconclusiveCAS, failedCAS)
 	case e.F == cas && e.Type == history.OK && e.value.isFalse():
 		e.Type = history.Fail
 		m.assume(falseIsRefusal)
@@ -69,10 +68,13 @@ func (r *Recording) SetRefusals(words []string) {
 		}
 		left[e.F == cas] = left[e.F == cas] || e.Inconclusive
 	}
-	r.Assumed = slices.DeleteFunc(r.Assumed, func(assumed string) bool {
-		return assumed == failedCAS && !left[true] || assumed == failedCall && !left[false]
-	})
+	if !left[true] {
+		r.Assumed.withdraw(InconclusiveCAS)
+	}
+	if !left[false] {
+		r.Assumed.withdraw(InconclusiveErrors)
+	}
 	for k, word := range words {
-		r.Assumed = append(r.Assumed, fmt.Sprintf("--refusal %.60q makes %d of the failures refusals", word, matches[k]))
+		r.remark(fmt.Sprintf("--refusal %.60q makes %d of the failures refusals", word, matches[k]))
 	}
 }

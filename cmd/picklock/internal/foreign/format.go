@@ -45,10 +45,9 @@ type Recording struct {
 	history.History
 	Format  Format
 	Object  Object
-	Assumed []string
+	Assumed Assumptions
 
 	origins      []origin // by position; nil in picklock's format
-	notes        valueNotes
 	unreadLeases []unreadLease
 }
 
@@ -98,7 +97,7 @@ func readPicklock(h history.History) (*Recording, error) {
 			m.assume(fmt.Sprintf(renewal, history.Renew))
 		} else if e.F == cas && e.Type == history.Fail {
 			e.Inconclusive = true
-			m.assume(failedCAS)
+			m.assumed.add(InconclusiveCAS, failedCAS)
 		}
 	}
 	if len(renewing) > 0 {

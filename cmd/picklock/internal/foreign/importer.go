@@ -28,10 +28,9 @@ type importer struct {
 	crashed map[int]bool    // processes
 	held    map[tenure]bool // AtlasDB's tokens
 	index   int64           // of the entry before
-	assumed []string
+	assumed Assumptions
 	keys    []string // unknown ones that were noted
 	ignored []history.Ignored
-	notes   valueNotes
 }
 
 // tenure identifies a process's hold of a lock.
@@ -47,11 +46,7 @@ func newImporter(format Format) *importer {
 	}
 }
 
-func (m *importer) assume(what string) {
-	if !slices.Contains(m.assumed, what) {
-		m.assumed = append(m.assumed, what)
-	}
-}
+func (m *importer) assume(text string) { m.assumed.add(Remark, text) }
 
 // maxNoted bounds the unknown operations, and the unknown keys, that are listed one by one.
 const maxNoted = 20
@@ -71,18 +66,18 @@ func (m *importer) ignore(e *entry) {
 func (m *importer) ignoreKeys(e *entry) {
 	for _, key := range e.unknown {
 		if m.format != AtlasDB || key != "query-params" {
-			m.noteOnce(key, fmt.Sprintf(ignoredKey, e.line, key))
+			m.noteOnce(key, Remark, fmt.Sprintf(ignoredKey, e.line, key))
 		}
 	}
 }
 
 // noteOnce notes an assumption about a key or a value, unless it has one.
-func (m *importer) noteOnce(about, assumption string) {
+func (m *importer) noteOnce(about string, kind AssumptionKind, text string) {
 	switch {
 	case slices.Contains(m.keys, about):
 	case len(m.keys) < maxNoted:
 		m.keys = append(m.keys, about)
-		m.assume(assumption)
+		m.assumed.add(kind, text)
 	default:
 		m.assume("further unknown keys and values are ignored")
 	}
@@ -229,7 +224,7 @@ func (m *importer) object(e *entry) {
 	m.readValue(e, nil)
 	if e.Key == "" {
 		e.Key = DefaultLock
-		m.assume(oneLock)
+		m.assumed.add(OneLock, "all operations without a key are on one lock, named "+DefaultLock)
 	}
 }
 
@@ -255,8 +250,7 @@ func (m *importer) returned(e, call *entry) error {
 		}
 		e.ZeroToken = e.ZeroToken || e.zeroToken && e.Token == 0 && acquires(e.F) && e.Type == history.OK
 		if e.name != "" && e.name != call.Key {
-			m.notes.receipt = cmp.Or(m.notes.receipt, fmt.Sprintf(ignoredReceipt, e.line, visible.Short(e.name)))
-			m.noteOnce("receipt", m.notes.receipt)
+			m.noteOnce("receipt", IgnoredName, fmt.Sprintf(ignoredReceipt, e.line, visible.Short(e.name)))
 		}
 	}
 	e.Key = call.Key
@@ -283,7 +277,7 @@ func (m *importer) recording() (*Recording, error) {
 	}
 	m.entries = nil
 	r := newRecording(h, m.format, m.assumed)
-	r.origins, r.notes, r.unreadLeases = origins, m.notes, leases
+	r.origins, r.unreadLeases = origins, leases
 	r.redeemReceipts()
 	return r, h.Validate()
 }
@@ -293,7 +287,7 @@ func (m *importer) recording() (*Recording, error) {
 func (m *importer) sort() error {
 	numbered, timed := m.entries[0].indexed, m.entries[0].timed
 	if !timed {
-		m.assume(noTimes)
+		m.assumed.add(NoTimes, "no times are known: events are shown a millisecond apart, in the order of the file")
 		for i, e := range m.entries {
 			e.Time = time.Duration(i) * step
 		}

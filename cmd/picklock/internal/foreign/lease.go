@@ -28,14 +28,14 @@ type reliance struct {
 // can rely on. No server starts counting before the call.
 func (in *interpretation) supplyLeases() {
 	if in.Header.Lease != 0 && in.Lease > 0 && in.Header.Lease != in.Lease {
-		in.assume(fmt.Sprintf("the file's lease of %v overrides --lease", in.Header.Lease))
+		in.remark(fmt.Sprintf("the file's lease of %v overrides --lease", in.Header.Lease))
 	}
 	if !in.external && (in.Header.Lease != 0 || in.Lease == 0) || in.Header.Lease != 0 && !in.Leased {
 		return
 	}
 	in.Header.Lease = cmp.Or(in.Header.Lease, in.Lease)
 	if in.Header.Lease > 0 {
-		in.withdraw(noLease)
+		in.Assumed.withdraw(NoLease)
 	}
 	reliances := map[clientLock]*reliance{}
 	visit := func(step func(*reliance, *call)) func(*call) {
@@ -54,8 +54,8 @@ func (in *interpretation) supplyLeases() {
 		}
 	}))
 	endless := func(c call) bool { return acquires(c.F) && c.succeeded() && c.result.Deadline == 0 }
-	if in.HasAssumedDeadlines() && slices.ContainsFunc(in.calls, endless) {
-		in.assume(partlyLeased)
+	if in.Assumed.Has(DerivedDeadlines) && slices.ContainsFunc(in.calls, endless) {
+		in.remark(partlyLeased)
 	}
 }
 
@@ -66,7 +66,7 @@ func (in *interpretation) supplyLease(r *reliance, c *call) {
 		own = math.MaxInt64
 	case own == 0 && c.renews() && r.lease > 0:
 		own = r.lease
-		in.assume(inheritedLease)
+		in.remark(inheritedLease)
 	}
 	r.lease, c.Lease, c.result.Lease = own, own, own
 	lease := cmp.Or(own, in.Header.Lease)
@@ -75,7 +75,7 @@ func (in *interpretation) supplyLease(r *reliance, c *call) {
 	}
 	if c.succeeded() && c.result.Deadline == 0 {
 		c.result.Deadline, c.result.Assumed = later(c.Time, lease), in.external
-		in.assume(leaseBegins)
+		in.Assumed.add(DerivedDeadlines, leaseBegins)
 	}
 	// A shorter lease replaces a longer one as soon as the server gets it, and concurrent calls can arrive in any order.
 	shorten := func(granted *call, lease time.Duration) {
@@ -91,13 +91,10 @@ func (in *interpretation) supplyLease(r *reliance, c *call) {
 	r.open = append(r.open, c)
 }
 
-// HasAssumedDeadlines reports whether Interpret has derived a deadline from a lease.
-func (r *Recording) HasAssumedDeadlines() bool { return slices.Contains(r.Assumed, leaseBegins) }
-
 // askAboutFailedRenewals finds a renewal after whose error the client may have given up its hold. With a lease that
 // does not matter, since the hold ends by itself.
 func (in *interpretation) askAboutFailedRenewals() {
-	if in.Lease > 0 || !slices.Contains(in.Assumed, noLease) {
+	if in.Lease > 0 || !in.Assumed.Has(NoLease) {
 		return
 	}
 	var first *call

@@ -24,18 +24,16 @@ func TestSupplyLease(t *testing.T) {
 		lease      time.Duration
 		supplied   bool
 		deadlines  []time.Duration
-		told       string
 	}{
-		{"none", calls, 0, false, []time.Duration{0, 0, 0, 0, 77, 0, 0}, ""},
-		{"some", calls, 100, true, []time.Duration{0, 105, 112, 0, 77, 0, 0}, "a lease begins"},
+		{"none", calls, 0, false, []time.Duration{0, 0, 0, 0, 77, 0, 0}},
+		{"some", calls, 100, true, []time.Duration{0, 105, 112, 0, 77, 0, 0}},
 		{
 			"longer than time lasts", calls, 1<<63 - 1, true,
 			[]time.Duration{0, 1<<63 - 1, 1<<63 - 1, 0, 77, 0, 0},
-			"a lease begins",
 		},
 		{"on record", `{"schema":"picklock-history/1","lease":3,"lock":"job"}
 {"index":0,"time":5,"process":1,"node":"c1","type":"invoke","f":"acquire","key":"job"}
-`, 3, false, []time.Duration{0}, ""},
+`, 3, false, []time.Duration{0}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			r, err := foreign.Read(strings.NewReader(test.file), foreign.Auto)
@@ -47,7 +45,7 @@ func TestSupplyLease(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got := r.HasAssumedDeadlines(); got != test.supplied {
+			if got := r.Assumed.Has(foreign.DerivedDeadlines); got != test.supplied {
 				t.Errorf("it supplies a lease: %t, want %t", got, test.supplied)
 			}
 			for i, want := range test.deadlines {
@@ -57,16 +55,15 @@ func TestSupplyLease(t *testing.T) {
 			}
 			if !test.supplied {
 				if !slices.Equal(before, r.Assumed) {
-					t.Errorf("it assumes %q, and assumed %q before", r.Assumed, before)
+					t.Errorf("it assumes %v, and assumed %v before", r.Assumed, before)
 				}
 				return
 			}
 			if r.Header.Lease != test.lease {
 				t.Errorf("the lease is %v, want %v", r.Header.Lease, test.lease)
 			}
-			told := strings.Join(r.Assumed, "; ")
-			if !strings.Contains(told, test.told) || strings.Contains(told, "no lease is known") {
-				t.Errorf("it assumes %q", told)
+			if r.Assumed.Has(foreign.NoLease) {
+				t.Errorf("it assumes %v", r.Assumed)
 			}
 			if err := r.Validate(); err != nil {
 				t.Error(err)

@@ -36,13 +36,11 @@ func (m *importer) readValue(e, call *entry) {
 	case v.kind == null, call != nil && e.Value == call.Value:
 	case call == nil && e.Key == "" && v.isScalar():
 		e.name = v.name()
-		m.notes.name = cmp.Or(m.notes.name, fmt.Sprintf(ignoredName, e.line, visible.Short(e.Value)))
-		m.noteOnce("value", m.notes.name)
+		m.noteOnce("value", IgnoredName, fmt.Sprintf(ignoredName, e.line, visible.Short(e.Value)))
 	case v.kind == number && acquires(e.F) && e.Type == history.OK:
-		m.notes.token = cmp.Or(m.notes.token, fmt.Sprintf(ignoredToken, e.line, visible.Short(e.Value), e.F))
-		m.noteOnce("token", m.notes.token)
+		m.noteOnce("token", IgnoredToken, fmt.Sprintf(ignoredToken, e.line, visible.Short(e.Value), e.F))
 	default:
-		m.noteOnce("value of "+e.F, fmt.Sprintf(ignoredValue, e.line, visible.Short(e.Value), e.F))
+		m.noteOnce("value of "+e.F, Remark, fmt.Sprintf(ignoredValue, e.line, visible.Short(e.Value), e.F))
 	}
 }
 
@@ -67,7 +65,7 @@ func (m *importer) readMember(e *entry, name string, v *value) {
 		m.readResult(e, v)
 	default:
 		e.noteLease(name, v)
-		m.noteOnce("value."+name, fmt.Sprintf("line %d: %.60q in a value is ignored", e.line, name))
+		m.noteOnce("value."+name, Remark, fmt.Sprintf("line %d: %.60q in a value is ignored", e.line, name))
 	}
 }
 

@@ -12,9 +12,6 @@ import (
 
 const ignoredReceipt = "line %d: %q in a reply is a receipt for the hold, and not the name of its lock"
 
-// valueNotes are the assumptions about values that a reading can withdraw.
-type valueNotes struct{ name, receipt, token string }
-
 // requestedLocks is the set of the keys of all acquires.
 func requestedLocks(calls []call) map[string]bool {
 	requested := map[string]bool{}
@@ -28,9 +25,6 @@ func requestedLocks(calls []call) map[string]bool {
 
 // redeemReceipts moves each call whose key is the receipt of an earlier acquire to the lock of that acquire.
 func (r *Recording) redeemReceipts() {
-	if r.notes.receipt == "" {
-		return
-	}
 	calls := r.lockCalls()
 	requested, lockOf := requestedLocks(calls), map[string]string{}
 	for _, c := range calls {
@@ -59,7 +53,8 @@ func (in *interpretation) nameLocks() error {
 			return fmt.Errorf("%s calls %s without a value or a key: give it the name of its lock", in.where(c.begin), c.F)
 		}
 	}
-	in.withdraw(oneLock, in.notes.name, in.notes.receipt)
+	in.Assumed.withdraw(OneLock)
+	in.Assumed.withdraw(IgnoredName)
 	return nil
 }
 
@@ -110,7 +105,7 @@ func (in *interpretation) readTokens() {
 			c.result.Token, c.result.ZeroToken = token, token == 0
 		}
 	}
-	in.withdraw(in.notes.token)
+	in.Assumed.withdraw(IgnoredToken)
 }
 
 // MissingToken describes the first grant without a token, apart from re-entries. It is empty if there is none.

@@ -85,8 +85,8 @@ func (p *placer) begin(c *call) {
 
 func (p *placer) supplyKey(c *call) {
 	client := p.clientOf(c)
-	p.withdraw(oneLock)
-	p.assume("a call without a key is on the lock that its client acquired last and has not released")
+	p.Assumed.withdraw(OneLock)
+	p.remark("a call without a key is on the lock that its client acquired last and has not released")
 	holds := p.holds[client]
 	if len(holds) == 0 {
 		c.setKey(cmp.Or(p.latestKey[client], c.Key))
@@ -172,5 +172,5 @@ func (p *placer) copyRenewals() {
 	}
 	p.Events, p.origins = events, origins
 	p.calls = p.lockCalls()
-	p.assume("a renewal without a key was repeated for each hold of its client, and the events were renumbered")
+	p.remark("a renewal without a key was repeated for each hold of its client, and the events were renumbered")
 }

@@ -40,7 +40,7 @@ func show(t *testing.T, r *foreign.Recording) string {
 	t.Helper()
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "%s, %s\n", r.Format, r.Object)
-	for _, what := range r.Assumed {
+	for _, what := range r.Assumed.Texts() {
 		fmt.Fprintf(&b, "assumed: %s\n", what)
 	}
 	if err := history.Encode(&b, &r.History); err != nil {

@@ -74,7 +74,7 @@ func (r *Recording) Interpret(reading Reading) (*Recording, []Question, error) {
 		in.askAboutFailedRenewals()
 		in.askAboutUnreadLeases()
 	} else if in.Client != "" || in.Renewal != "" {
-		in.assume("--client and --renewal do not apply to a history with a run's settings or a server's events")
+		in.remark("--client and --renewal do not apply to a history with a run's settings or a server's events")
 	}
 	in.supplyLeases()
 	return in.Recording, in.questions, nil
@@ -88,16 +88,6 @@ func (in *interpretation) ask(doubt, advice string, leftOut bool, otherwise func
 			return reading
 		},
 	})
-}
-
-func (r *Recording) assume(assumption string) {
-	if !slices.Contains(r.Assumed, assumption) {
-		r.Assumed = append(r.Assumed, assumption)
-	}
-}
-
-func (r *Recording) withdraw(assumptions ...string) {
-	r.Assumed = slices.DeleteFunc(r.Assumed, func(assumed string) bool { return slices.Contains(assumptions, assumed) })
 }
 
 func (r *Recording) originOf(position int) origin {

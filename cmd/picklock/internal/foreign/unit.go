@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"reflect"
-	"slices"
 	"strings"
 	"time"
 )
@@ -24,12 +23,11 @@ func ParseTimeUnit(name string) (time.Duration, error) {
 // SetTimeUnit converts the times and durations of the events, which were read as nanoseconds. With a unit of zero it
 // notes that assumption and the resulting span, by which a wrong unit shows.
 func (r *Recording) SetTimeUnit(unit time.Duration) error {
-	unknown := r.Format != Picklock && !slices.Contains(r.Assumed, noTimes)
+	unknown := r.Format != Picklock && !r.Assumed.Has(NoTimes)
 	switch {
 	case unit == 0 && unknown:
 		span := r.Events[len(r.Events)-1].Time - r.Events[0].Time
-		r.Assumed = append(r.Assumed,
-			fmt.Sprintf("times are nanoseconds, so the history spans %v; --time-unit changes that", span))
+		r.remark(fmt.Sprintf("times are nanoseconds, so the history spans %v; --time-unit changes that", span))
 		return nil
 	case unit == 0:
 		return nil

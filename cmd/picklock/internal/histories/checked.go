@@ -51,7 +51,7 @@ type unreadable struct {
 func newChecked(name string, file, r *foreign.Recording, with recorded.Checker) *checked {
 	c := &checked{
 		File: name, Format: r.Format, Object: with.Object, Model: "owner", Events: len(file.Events), Keys: len(r.Locks()),
-		Assumed: append([]string{}, r.Assumed...), Verdicts: with.Check(&r.History), history: &r.History, with: with,
+		Assumed: r.Assumed.Texts(), Verdicts: with.Check(&r.History), history: &r.History, with: with,
 	}
 	clients, keys := map[int]bool{}, map[string]bool{}
 	for i := range file.Events {

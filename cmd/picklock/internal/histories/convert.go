@@ -57,7 +57,7 @@ func (c *convertCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	for _, assumed := range r.Assumed {
+	for _, assumed := range r.Assumed.Texts() {
 		cli.WriteLine(cmd.ErrOrStderr(), "assumed: ", assumed)
 	}
 	if lost := headerFields(r.Header); len(lost) > 0 && to != string(foreign.Picklock) {

@@ -46,7 +46,7 @@ func (c *checkCommand) checkReadings(name string, file *foreign.Recording, with 
 	if err != nil {
 		return nil, err
 	}
-	with.Guarantees.Leased = with.Guarantees.Leased || r.HasAssumedDeadlines()
+	with.Guarantees.Leased = with.Guarantees.Leased || r.Assumed.Has(foreign.DerivedDeadlines)
 	result := newChecked(name, file, r, with)
 	if c.Guarantees.Fenced {
 		result.requireTokens(r.MissingToken())
