@@ -32,7 +32,7 @@ func (tl *Timeline) judgeTokens(options Options, f *findings) Verdict {
 			holders[grants[i].claim.client] = true
 		}
 		granted += len(grants)
-		tl.acrossHolds(log, grants, f)
+		tl.acrossHolds(log, grants, options.Guarantees, f)
 	}
 	if granted > 0 {
 		tl.unknownTokens(f)
@@ -108,7 +108,7 @@ func (tl *Timeline) tokensOf(log *lockLog) []grantedToken {
 
 // acrossHolds compares each hold with the highest token of those that were granted for certain before it, and with
 // those that have the same token.
-func (tl *Timeline) acrossHolds(log *lockLog, grants []grantedToken, f *findings) {
+func (tl *Timeline) acrossHolds(log *lockLog, grants []grantedToken, guarantees Guarantees, f *findings) {
 	byReturn := make([]*grantedToken, len(grants))
 	for i := range grants {
 		byReturn[i] = &grants[i]
@@ -129,19 +129,23 @@ func (tl *Timeline) acrossHolds(log *lockLog, grants []grantedToken, f *findings
 			if highest != nil && highest.claim.token > g.claim.token {
 				tl.tokenViolation(log, KindTokenFell, highest.claim, g.claim, f)
 			}
-		} else if same.claim.client != g.claim.client || !tl.mayContinue(same.claim, g.claim) {
+		} else if same.claim.client != g.claim.client || !tl.mayContinue(same.claim, g.claim, guarantees) {
 			// Else it may be the same hold on the server: the client took it as ended before the server did.
 			tl.tokenViolation(log, KindTokenReused, same.claim, g.claim, f)
 		}
 	}
 }
 
-// mayContinue reports whether two claims of one client can be one hold on the server. The lock of another program may
-// re-enter what a failed release or a call of unknown outcome has left there, unless a rival has had it since.
-func (tl *Timeline) mayContinue(first, next *claim) bool {
+// mayContinue reports whether two claims of one client can be one hold on the server. In another program's history that
+// takes a reentrant lock. It can re-enter what an expired claim, a failed release or a call of unknown outcome has left
+// on the server, unless a rival has had the lock since.
+func (tl *Timeline) mayContinue(first, next *claim, guarantees Guarantees) bool {
+	if !tl.external {
+		return first.ending.byItself()
+	}
 	o := &tl.operations[next.acquire]
-	return first.ending.byItself() ||
-		tl.external && tl.heldBefore(o) && tl.intervening(tl.locks[o.lock], &tl.operations[first.acquire], o.call) == nil
+	return guarantees.Reentrant && (first.ending.byItself() || tl.heldBefore(o)) &&
+		tl.intervening(tl.locks[o.lock], &tl.operations[first.acquire], o.call) == nil
 }
 
 // unknownTokens finds the writes whose token no acquire of the lock that guards the resource had been given by then,

@@ -36,7 +36,8 @@ func check(t *testing.T, events []history.Event) finding {
 	events = slices.DeleteFunc(slices.Clone(events), func(e history.Event) bool { return !e.ByClient() })
 	f := finding{timeline: checker.NewTimeline(&history.History{Events: events})}
 	verdict := func(p checker.Property) checker.Verdict {
-		options := checker.Options{Properties: []checker.Property{p}, Guarantees: checker.Guarantees{Fenced: true}}
+		guarantees := checker.Guarantees{Fenced: true, Reentrant: true}
+		options := checker.Options{Properties: []checker.Property{p}, Guarantees: guarantees}
 		return f.timeline.Check(options)[0]
 	}
 	f.exclusion, f.tokens = verdict(checker.MutualExclusion), verdict(checker.TokenOrder)
