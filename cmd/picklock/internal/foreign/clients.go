@@ -34,12 +34,11 @@ func processName(process int) string { return "process " + strconv.Itoa(process)
 // grouping is a way to join several processes into one client.
 type grouping struct {
 	kind       string
-	clients    []string // by call
+	clients    map[*call]string
 	assumption string
 }
 
-// identifyClients decides which processes are one client. Owners are clients if a process renews or releases what
-// another process of its owner has acquired.
+// identifyClients decides which processes are one client.
 func (in *interpretation) identifyClients() error {
 	if in.Client == ByProcess || in.Header.OwnersAreClients {
 		return nil
@@ -51,24 +50,59 @@ func (in *interpretation) identifyClients() error {
 	if in.Client == ByWorker || in.Client == "" && in.firstJoined(g) == nil {
 		g = in.byWorker()
 	}
-	joined, sharesHolds := in.firstJoined(g), in.sharesHolds(g)
+	joined := in.firstJoined(g)
 	switch {
 	case joined == nil && in.Client == ByWorker:
 		in.remark("no process is numbered as the successor of another, so --client worker changes nothing")
 	case joined == nil:
-	case in.Client != "", sharesHolds && (g.kind == ByOwner || in.AnyoneReleases):
-		for i := range in.calls {
-			in.calls[i].setOwner(g.clients[i])
-		}
-		in.Header.OwnersAreClients = true
-		in.Assumed.withdraw(SeparateClients)
-		in.remark(g.assumption + "; --client process changes that")
+	case in.Client != "":
+		in.join(g)
 	default:
-		in.ask(fmt.Sprintf("%s: process %d may share the holds of another process of its %s", in.where(joined.begin),
-			joined.Process, g.kind), fmt.Sprintf("pass --client %s if it does, or else --client process", g.kind),
-			sharesHolds, func(r *Reading) { r.Client = g.kind })
+		in.joinIfShared(g, joined)
 	}
 	return nil
+}
+
+// joinIfShared makes each owner a client if one of its processes renews or releases for another. A premature release
+// is no such evidence, and only --client lets it end a hold.
+func (in *interpretation) joinIfShared(g grouping, joined *call) {
+	found := in.findSharing(g)
+	for _, c := range found.premature {
+		g.clients[c] = processName(c.Process)
+	}
+	if len(found.premature) > 0 {
+		c := found.premature[0]
+		in.remark(fmt.Sprintf("%s: process %d does not end this hold, since its own process releases it later; "+
+			"--client %s changes that", in.where(c.begin), c.Process, g.kind))
+	}
+	ask := func(leftOut bool, otherwise func(*Reading)) {
+		in.ask(fmt.Sprintf("%s: process %d may share the holds of another process of its %s", in.where(joined.begin),
+			joined.Process, g.kind), fmt.Sprintf("pass --client %s if it does, or else --client process", g.kind),
+			leftOut, otherwise)
+	}
+	certain := slices.ContainsFunc(found.forOthers, (*call).succeeded)
+	shares := certain || len(found.forOthers) > 0 && len(found.premature) == 0
+	switch {
+	case in.joinsProcesses:
+		in.join(g)
+	case shares && (g.kind == ByOwner || in.AnyoneReleases):
+		in.join(g)
+		if len(found.premature) == 0 && (!certain || found.toldApart) {
+			ask(false, func(r *Reading) { r.Client = ByProcess })
+		}
+	case shares || in.Reentrant || in.actsAfterAnother(g): // otherwise they could only re-enter the lock
+		ask(shares, func(r *Reading) { r.joinsProcesses = true })
+	}
+}
+
+func (in *interpretation) join(g grouping) {
+	for i := range in.calls {
+		c := &in.calls[i]
+		c.setOwner(g.clients[c])
+	}
+	in.Header.OwnersAreClients = true
+	in.Assumed.withdraw(SeparateClients)
+	in.remark(g.assumption + "; --client process changes that")
 }
 
 // byOwner gives a call without an owner the one that its process named last, or else the one that it names first. A
@@ -80,31 +114,31 @@ func (in *interpretation) byOwner() grouping {
 		}
 		return cmp.Or(c.Owner, c.result.Owner)
 	}
-	g := grouping{kind: ByOwner, assumption: "the processes that name one owner are one client"}
+	g := grouping{ByOwner, map[*call]string{}, "the processes that name one owner are one client"}
 	owners := map[int]string{}
 	for _, c := range in.calls {
 		owners[c.Process] = cmp.Or(owners[c.Process], named(c))
 	}
-	for _, c := range in.calls {
+	for i, c := range in.calls {
 		owners[c.Process] = cmp.Or(named(c), owners[c.Process])
 		client := processName(c.Process)
 		if owner := owners[c.Process]; owner != "" {
 			client = "owner " + visible.Line(owner)
 		}
-		g.clients = append(g.clients, client)
+		g.clients[&in.calls[i]] = client
 	}
 	return g
 }
 
 func (in *interpretation) byWorker() grouping {
 	workers := in.countWorkers()
-	g := grouping{kind: ByWorker, assumption: fmt.Sprintf("process N+%d continues process N, as in Jepsen", workers)}
-	for _, c := range in.calls {
+	g := grouping{ByWorker, map[*call]string{}, fmt.Sprintf("process N+%d continues process N, as in Jepsen", workers)}
+	for i, c := range in.calls {
 		client := processName(c.Process)
 		if workers > 0 {
 			client = "worker " + strconv.Itoa(c.Process%workers)
 		}
-		g.clients = append(g.clients, client)
+		g.clients[&in.calls[i]] = client
 	}
 	return g
 }
@@ -141,30 +175,27 @@ func (in *interpretation) countWorkers() int {
 // firstJoined returns the first call that a second process makes for a client, or nil.
 func (in *interpretation) firstJoined(g grouping) *call {
 	processOf := map[string]int{}
-	for i, c := range in.calls {
-		if process, seen := processOf[g.clients[i]]; seen && process != c.Process {
-			return &in.calls[i]
+	for i := range in.calls {
+		c := &in.calls[i]
+		if process, seen := processOf[g.clients[c]]; seen && process != c.Process {
+			return c
 		}
-		processOf[g.clients[i]] = c.Process
+		processOf[g.clients[c]] = c.Process
 	}
 	return nil
 }
 
-// sharesHolds reports whether a process without a hold renews or releases after another of its group has acquired.
-func (in *interpretation) sharesHolds(g grouping) bool {
-	count, acquirer := map[int]int{}, map[string]int{}
-	for i, c := range in.calls {
-		process, acquired := acquirer[g.clients[i]]
-		switch {
-		case c.failed():
-		case acquires(c.F):
-			count[c.Process]++
-			acquirer[g.clients[i]] = c.Process
-		case !c.renews() && c.F != history.Release:
-		case count[c.Process] == 0 && acquired && process != c.Process:
+// actsAfterAnother reports whether a process makes any call but an acquire when another of its group has acquired last.
+func (in *interpretation) actsAfterAnother(g grouping) bool {
+	acquirer := map[string]int{}
+	for i := range in.calls {
+		c := &in.calls[i]
+		process, acquired := acquirer[g.clients[c]]
+		if !acquires(c.F) && acquired && process != c.Process {
 			return true
-		case c.F == history.Release && c.succeeded():
-			count[c.Process] = max(count[c.Process]-1, 0)
+		}
+		if acquires(c.F) && !c.failed() {
+			acquirer[g.clients[c]] = c.Process
 		}
 	}
 	return false

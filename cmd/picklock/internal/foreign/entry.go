@@ -13,15 +13,16 @@ import (
 type entry struct {
 	history.Event
 	line           int
-	indexed, timed bool     // the file gives an index, a time
-	value          *value   // as written; only while the entry is being added
-	unknown        []string // keys that mean nothing here
-	pair           bool     // the value is a pair
-	zeroToken      bool     // the file gives the token 0
-	name           string   // see origin
-	namedKey       bool     // see origin
-	leases         []unreadLease
-	classified     bool // the file says whether a failure is inconclusive
+	indexed, timed bool          // the file gives an index, a time
+	value          *value        // as written; only while the entry is being added
+	unknown        []string      // keys that mean nothing here
+	pair           bool          // the value is a pair
+	zeroToken      bool          // the file gives the token 0
+	name           string        // see origin
+	namedKey       bool          // see origin
+	leases         []unreadLease // see origin
+	asRenewal      *entry        // see origin
+	classified     bool          // the file says whether a failure is inconclusive
 }
 
 // newEntry reads the known fields of an operation. Test suites add others, which are ignored.

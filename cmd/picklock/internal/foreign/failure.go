@@ -2,6 +2,7 @@ package foreign
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -55,6 +56,9 @@ func (r *Recording) SetRefusals(words []string) {
 		return
 	}
 	matches, left := make([]int, len(words)), map[bool]bool{} // left is by whether the call is a cas
+	givenUp := map[int]bool{}
+	maps.Copy(givenUp, r.givenUp)
+	r.givenUp = givenUp
 	for i := range r.Events {
 		e := &r.Events[i]
 		if (e.Type != history.Fail || !e.Inconclusive) && !isDoubtfulRenewal(e) {
@@ -62,6 +66,7 @@ func (r *Recording) SetRefusals(words []string) {
 		}
 		for k, word := range words {
 			if operationNamed(word) == e.F || strings.Contains(strings.ToLower(e.Error), strings.ToLower(word)) {
+				givenUp[i] = givenUp[i] || e.Type == history.Info
 				e.Type, e.Inconclusive = history.Fail, false
 				matches[k]++
 			}

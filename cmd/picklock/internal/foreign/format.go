@@ -12,6 +12,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/textfile"
@@ -47,8 +48,9 @@ type Recording struct {
 	Object  Object
 	Assumed Assumptions
 
-	origins      []origin // by position; nil in picklock's format
-	unreadLeases []unreadLease
+	origins  []origin      // by position; nil in picklock's format
+	givenUp  map[int]bool  // by position: the renewals of unknown outcome that --refusal has made refusals
+	timeUnit time.Duration // 0 = not given
 }
 
 // sniffed is how many bytes decide the format.

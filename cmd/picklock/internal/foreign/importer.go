@@ -175,6 +175,9 @@ func (m *importer) client(e *entry) error {
 	call := m.calls[e.Process]
 	if !locks(e.F) && e.F != history.Write && e.F != history.Crash {
 		m.ignore(e)
+		if m.format != AtlasDB && resemblesRenewal(e.F) {
+			m.noteAsRenewal(e, call)
+		}
 	}
 	if e.Type == history.Invoke {
 		if call != nil {
@@ -269,15 +272,13 @@ func (m *importer) recording() (*Recording, error) {
 	h := history.History{Events: make([]history.Event, len(m.entries)), Ignored: m.ignored}
 	h.Header.Schema = history.Schema
 	origins := make([]origin, len(m.entries))
-	var leases []unreadLease
 	for i, e := range m.entries {
 		h.Events[i] = e.Event
-		origins[i] = origin{e.line, e.name, e.namedKey}
-		leases = append(leases, e.leases...)
+		origins[i] = origin{e.line, e.name, e.namedKey, e.leases, e.asRenewal}
 	}
 	m.entries = nil
 	r := newRecording(h, m.format, m.assumed)
-	r.origins, r.unreadLeases = origins, leases
+	r.origins = origins
 	r.redeemReceipts()
 	return r, h.Validate()
 }

@@ -3,11 +3,8 @@ package foreign
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"time"
-
-	"github.com/picklock-dev/picklock/checker/history"
 )
 
 const (
@@ -40,7 +37,7 @@ func (in *interpretation) supplyLeases() {
 	reliances := map[clientLock]*reliance{}
 	visit := func(step func(*reliance, *call)) func(*call) {
 		return func(c *call) {
-			if (acquires(c.F) || c.renews()) && !c.failed() {
+			if c.setsLease() {
 				hold := clientLock{in.clientOf(c), c.Key}
 				reliances[hold] = cmp.Or(reliances[hold], &reliance{})
 				step(reliances[hold], c)
@@ -61,10 +58,7 @@ func (in *interpretation) supplyLeases() {
 
 func (in *interpretation) supplyLease(r *reliance, c *call) {
 	own := c.ownLease()
-	switch {
-	case in.noExpiry:
-		own = math.MaxInt64
-	case own == 0 && c.renews() && r.lease > 0:
+	if own == 0 && c.renews() && r.lease > 0 {
 		own = r.lease
 		in.remark(inheritedLease)
 	}
@@ -103,16 +97,14 @@ func (in *interpretation) askAboutFailedRenewals() {
 		switch hold := (clientLock{in.clientOf(&c), c.Key}); {
 		case c.succeeded() && !queries(c.F):
 			wentOn[hold] = !acquires(c.F)
-		case !isDoubtfulRenewal(c.result) || wentOn[hold]:
-		case in.givesUp:
-			c.result.Type, c.result.Inconclusive = history.Fail, false
-		default:
+		case isDoubtfulRenewal(c.result) && !wentOn[hold]:
 			first = &c
 		}
 	}
 	if first != nil {
 		in.ask(in.where(first.end)+": the hold may have expired after this renewal did not succeed",
-			"pass --lease, or --refusal renew if the client then gives up", false, func(r *Reading) { r.givesUp = true })
+			"pass --refusal renew if the client then gives up, or else --lease", false,
+			func(r *Reading) { r.refusesRenewals = true })
 	}
 }
 

@@ -3,6 +3,7 @@ package foreign
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -43,12 +44,19 @@ func (in *interpretation) nameLocks() error {
 		in.askAboutNames()
 		return nil
 	}
+	nameOf := func(c call) string {
+		return cmp.Or(in.originOf(c.begin).name, in.originOf(c.end).name, strings.TrimPrefix(c.Value, ":"))
+	}
+	named := slices.IndexFunc(in.calls, func(c call) bool { return acquires(c.F) && nameOf(c) != "" })
 	for _, c := range in.calls {
-		name := cmp.Or(in.originOf(c.begin).name, in.originOf(c.end).name, strings.TrimPrefix(c.Value, ":"))
 		switch {
 		case c.Key != DefaultLock:
-		case name != "":
-			c.setKey(name)
+		case nameOf(c) != "":
+			c.setKey(nameOf(c))
+		case acquires(c.F) && c.failed() && named >= 0: // it had no effect, so any lock will do
+			c.setKey(nameOf(in.calls[named]))
+			c.result.Inconclusive = true
+			in.remark("an acquire that fails without naming its lock is not checked")
 		case acquires(c.F) || queries(c.F):
 			return fmt.Errorf("%s calls %s without a value or a key: give it the name of its lock", in.where(c.begin), c.F)
 		}
@@ -63,6 +71,12 @@ func (in *interpretation) nameLocks() error {
 func (in *interpretation) askAboutNames() {
 	first, doubt := "", ""
 	inEveryCall, inReplies := true, false
+	compare := func(position int) {
+		if name := in.originOf(position).name; doubt == "" && name != "" && name != first {
+			doubt = fmt.Sprintf("%s: the values %q and %q may name different locks", in.where(position),
+				visible.Short(first), visible.Short(name))
+		}
+	}
 	processOf := map[string]int{}
 	for _, c := range in.calls {
 		if !acquires(c.F) {
@@ -83,9 +97,11 @@ func (in *interpretation) askAboutNames() {
 		// A key that only one process ever gets is a receipt.
 		inReplies = inReplies || position != c.begin && (!o.namedKey || seen && process != c.Process)
 		processOf[o.name], first = c.Process, cmp.Or(first, o.name)
-		if doubt == "" && o.name != first {
-			doubt = fmt.Sprintf("%s: the values %q and %q may name different locks", in.where(position),
-				visible.Short(first), visible.Short(o.name))
+		compare(position)
+	}
+	for _, c := range in.calls {
+		if inEveryCall && first != "" && c.F == history.Release {
+			compare(c.begin)
 		}
 	}
 	if doubt != "" && (inEveryCall || inReplies) {
@@ -108,8 +124,8 @@ func (in *interpretation) readTokens() {
 	in.Assumed.withdraw(IgnoredToken)
 }
 
-// MissingToken describes the first grant without a token, apart from re-entries. It is empty if there is none.
-func (r *Recording) MissingToken() string {
+// MissingToken describes the first grant without a token, or returns "". A re-entry needs none.
+func (r *Recording) MissingToken(reentrant bool) string {
 	count, latest := map[clientLock]int{}, map[string]clientLock{}
 	for _, c := range r.lockCalls() {
 		hold := clientLock{r.clientOf(&c), c.Key}
@@ -117,7 +133,8 @@ func (r *Recording) MissingToken() string {
 		case c.F == history.Release:
 			count[hold] = max(count[hold]-1, 0)
 		case !acquires(c.F) || !c.succeeded() || c.Read:
-		case c.Token != 0 || c.result.Token != 0 || c.result.ZeroToken || count[hold] > 0 && latest[c.Key] == hold:
+		case c.Token != 0 || c.result.Token != 0 || c.result.ZeroToken,
+			reentrant && count[hold] > 0 && latest[c.Key] == hold:
 			count[hold]++
 			latest[c.Key] = hold
 		default:

@@ -58,6 +58,9 @@ func (in *interpretation) placeCalls() {
 
 func (p *placer) holdOf(c *call) *possibleHold { return p.byLock[clientLock{p.clientOf(c), c.Key}] }
 
+// concernsHolds reports whether a call is a renewal that may have extended holds, or made its client give them up.
+func (p *placer) concernsHolds(c *call) bool { return c.renews() && (!c.failed() || p.givenUp[c.end]) }
+
 func (p *placer) begin(c *call) {
 	if acquires(c.F) || queries(c.F) || c.F == history.Crash {
 		return
@@ -66,7 +69,7 @@ func (p *placer) begin(c *call) {
 	if keyless {
 		p.supplyKey(c)
 	}
-	if !c.renews() || c.failed() || p.holdOf(c) != nil {
+	if !p.concernsHolds(c) || p.holdOf(c) != nil {
 		return
 	}
 	holder := p.holder[c.Key]
@@ -95,7 +98,7 @@ func (p *placer) supplyKey(c *call) {
 	c.setKey(holds[len(holds)-1].lock)
 	for _, h := range holds[:len(holds)-1] {
 		switch expired := h.lease > 0 && c.Time-h.extended > h.lease; {
-		case !c.renews() || c.failed() || expired:
+		case !p.concernsHolds(c) || expired:
 		case p.Renewal == RenewsSession:
 			h.extended, c.result.Inconclusive = c.result.Time, c.result.Type == history.OK
 			p.further[c.begin] = append(p.further[c.begin], h.lock)

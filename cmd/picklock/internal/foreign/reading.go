@@ -2,7 +2,6 @@ package foreign
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -19,17 +18,20 @@ type Reading struct {
 	Leased bool
 	// AnyoneReleases says that the model lets a process release another's hold.
 	AnyoneReleases bool
+	Reentrant      bool
 
-	givesUp    bool // a client stops relying on its hold after any renewal that does not succeed
-	noExpiry   bool
-	unreadable bool // the right reading needs a change to the file
+	// These stand for the answers to questions that have no field above.
+	joinsProcesses  bool   // as with --client owner or worker, except for premature releases
+	refusesRenewals bool   // as with --refusal renew
+	leaseField      string // the unknown key that has the lease of its call
+	renewalName     string // the unknown operation that is a renewal
 }
 
 // Question is a decision that Interpret had to make by itself.
 type Question struct {
 	// Text names the line and the flag, for the case that the verdict depends on the answer.
 	Text string
-	// Otherwise makes the other decision.
+	// Otherwise makes the other decision, as the advice in Text does.
 	Otherwise func(Reading) Reading
 	// LeftOut says that the other reading uses a part of the file that this one does not.
 	LeftOut bool
@@ -37,9 +39,11 @@ type Question struct {
 
 // origin is what the file says about an event beyond its fields.
 type origin struct {
-	line     int
-	name     string // in its value; it may be that of a lock
-	namedKey bool   // the name is the member "key" of a map
+	line      int
+	name      string // in its value; it may be that of a lock
+	namedKey  bool   // the name is the member "key" of a map
+	leases    []unreadLease
+	asRenewal *entry // if its operation is unknown and resembles one
 }
 
 // interpretation is a copy of a recording to which a reading is being applied.
@@ -53,14 +57,17 @@ type interpretation struct {
 
 // Interpret returns the recording as it is under a reading, and the questions that the reading leaves open.
 func (r *Recording) Interpret(reading Reading) (*Recording, []Question, error) {
-	if reading.unreadable {
-		return nil, nil, errors.New("the file cannot be read in this way")
-	}
 	if r.Object != Lock {
 		return r, nil, nil
 	}
 	copied := *r
 	copied.Events, copied.Assumed = slices.Clone(r.Events), slices.Clone(r.Assumed)
+	if reading.renewalName != "" {
+		copied.renameToRenewal(reading.renewalName)
+	}
+	if reading.refusesRenewals {
+		copied.SetRefusals([]string{history.Renew})
+	}
 	in := &interpretation{Recording: &copied, Reading: reading, calls: copied.lockCalls(), external: r.External()}
 	if err := in.nameLocks(); err != nil {
 		return nil, nil, fmt.Errorf("--value lock: %w", err)
@@ -70,13 +77,16 @@ func (r *Recording) Interpret(reading Reading) (*Recording, []Question, error) {
 		if err := in.identifyClients(); err != nil {
 			return nil, nil, fmt.Errorf("--client %s: %w", in.Client, err)
 		}
+		in.readLeaseFields()
 		in.placeCalls()
 		in.askAboutFailedRenewals()
-		in.askAboutUnreadLeases()
 	} else if in.Client != "" || in.Renewal != "" {
 		in.remark("--client and --renewal do not apply to a history with a run's settings or a server's events")
 	}
 	in.supplyLeases()
+	if in.external {
+		in.askAboutUnknownRenewals()
+	}
 	return in.Recording, in.questions, nil
 }
 
@@ -117,6 +127,8 @@ func (c *call) succeeded() bool { return c.result.Type == history.OK || c.F == h
 func (c *call) failed() bool { return c.result.Type == history.Fail }
 
 func (c *call) renews() bool { return c.F == history.Extend || c.F == history.Renew }
+
+func (c *call) setsLease() bool { return (acquires(c.F) || c.renews()) && !c.failed() }
 
 func (c *call) ownLease() time.Duration { return cmp.Or(max(c.result.Lease, 0), max(c.Lease, 0)) }
 

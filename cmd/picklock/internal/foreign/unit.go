@@ -36,6 +36,7 @@ func (r *Recording) SetTimeUnit(unit time.Duration) error {
 	case !unknown:
 		return errors.New(`no operation has the key "time"`)
 	}
+	r.timeUnit = unit
 	for i := range r.Events {
 		for _, field := range reflect.ValueOf(&r.Events[i]).Elem().Fields() {
 			if field.Type() != reflect.TypeFor[time.Duration]() {

@@ -42,20 +42,29 @@ func (c *checkCommand) parseReading() error {
 func (c *checkCommand) checkReadings(name string, file *foreign.Recording, with recorded.Checker) (*checked, error) {
 	reading := c.reading
 	reading.Lease, reading.Leased, reading.AnyoneReleases = c.lease, c.Guarantees.Leased, c.Model.Name == "mutex"
-	r, questions, err := file.Interpret(reading)
+	reading.Reentrant = with.Guarantees.Reentrant
+	check := func(reading foreign.Reading) (*checked, []foreign.Question, error) {
+		r, questions, err := file.Interpret(reading)
+		if err != nil {
+			return nil, nil, err
+		}
+		with := with
+		with.Guarantees.Leased = with.Guarantees.Leased || r.Assumed.Has(foreign.DerivedDeadlines)
+		result := newChecked(name, file, r, with)
+		if c.Guarantees.Fenced {
+			result.requireTokens(r.MissingToken(reading.Reentrant))
+		}
+		return result, questions, nil
+	}
+	result, questions, err := check(reading)
 	if err != nil {
 		return nil, err
-	}
-	with.Guarantees.Leased = with.Guarantees.Leased || r.Assumed.Has(foreign.DerivedDeadlines)
-	result := newChecked(name, file, r, with)
-	if c.Guarantees.Fenced {
-		result.requireTokens(r.MissingToken())
 	}
 	code := result.code()
 	if code != cli.ExitExpected && code != cli.ExitViolation {
 		return result, nil
 	}
-	others := otherReadings{file, with, code == cli.ExitViolation, map[foreign.Reading]bool{reading: true}}
+	others := otherReadings{check, code == cli.ExitViolation, map[foreign.Reading]bool{reading: true}}
 	if q := others.decisiveQuestion(reading, questions); q != nil {
 		return nil, errors.New(q.Text)
 	}
@@ -64,8 +73,7 @@ func (c *checkCommand) checkReadings(name string, file *foreign.Recording, with 
 
 // otherReadings searches for a reading of a file that contradicts the first result.
 type otherReadings struct {
-	file     *foreign.Recording
-	with     recorded.Checker
+	check    func(foreign.Reading) (*checked, []foreign.Question, error)
 	violated bool // the first result
 	tried    map[foreign.Reading]bool
 }
@@ -88,9 +96,11 @@ func (o otherReadings) decisiveQuestion(first foreign.Reading, questions []forei
 	}
 	enqueue(candidate{reading: first}, questions)
 	for ; len(queue) > 0; queue = queue[1:] {
-		r, further, err := o.file.Interpret(queue[0].reading)
-		violated := err == nil && newChecked("", o.file, r, o.with).code() == cli.ExitViolation
-		if violated != o.violated {
+		result, further, err := o.check(queue[0].reading)
+		if err != nil { // the file cannot be read in this way
+			continue
+		}
+		if violated := result.code() == cli.ExitViolation; violated != o.violated {
 			return queue[0].cause
 		}
 		enqueue(queue[0], further)

@@ -50,6 +50,32 @@ func TestReadings(t *testing.T) {
 		{"renumbered-release.edn", "--model owner", "", "", 64, "line 3: .*--client worker"},
 		{"renumbered-release.edn", "--model owner --client worker", "", "", 0, ""},
 		{"renumbered-release.edn", "--model owner --client process", "", "", 1, "violated +release"},
+		{"same-host-stolen.jsonl", "", "", "", 1, "violated +mutual-exclusion(?s:.*)assumed: line 5: process 1"},
+		{"same-host-stolen.jsonl", "--guarantee reentrant", "", "", 1, "violated +mutual-exclusion"},
+		{"same-host-stolen.jsonl", "--client owner", "", "", 0, ""},
+		{"same-host-stolen.jsonl", "", `.*0, .*"unlock".*`, "", 0, ""}, // a handoff
+		{"sibling-refused-ok.jsonl", "--guarantee reentrant", "", "", 0, ""},
+		{"token-reuse.jsonl", "--guarantee fenced", "", "", 1, "violated +token-order"},
+		{"token-reuse.jsonl", "--guarantee fenced,reentrant", "", "", 0, ""},
+		{"token-after-expiry.edn", "--lease 2s --guarantee fenced", "", "", 1, "violated +token-order"},
+		{"token-after-expiry.edn", "--lease 2s --guarantee fenced,reentrant", "", "", 0, ""},
+		{"token-after-expiry.edn", "--lease 2s --guarantee fenced", "(3010000000), :token 2", "$1", 2, "has no token"},
+		{"expires-at-two.jsonl", "--lease 2s", "", "", 1, "violated +mutual-exclusion"},
+		{"expires-at-two.jsonl", "--lease 2s", `"expires_at": \d+`, `"ttl": 9800`, 1, "violated +mutual-exclusion"},
+		{"expires-at-two.jsonl", "--lease 2s", `"expires_at": \d+`, `"ttl": 150`, 64, "line 2: .* lease of 150ms"},
+		{"refusal-pttl-two.jsonl", "--lease 2s", "", "", 1, "violated +mutual-exclusion"},
+		{"etcd-leaseid-two.jsonl", "--lease 2s", "", "", 1, "violated +mutual-exclusion"},
+		{"etcd-leaseid-two.jsonl", "--lease 150ms --property mutual-exclusion", "", "", 0, ""},
+		{"ping-ok.jsonl", "--lease 2s", "", "", 0, ""},
+		{"late-ping.edn", "--lease 2s --model timed-lease", "", "", 0, ""},
+		{"late-ping.edn", "--lease 2s --model timed-lease", ":ping", ":renew", 1, "process 1 renewed lock"},
+		{"session-given-up.edn", "", "", "", 64, "line 5: .*--renewal session"},
+		{"session-given-up.edn", "--renewal session --refusal renew", "", "", 0, ""},
+		{"session-given-up.edn", "--renewal own --refusal renew", "", "", 1, "violated +mutual-exclusion"},
+		{"other-name-in-release.edn", "", "", "", 64, "line 3: .*--value lock"},
+		{"name-in-grant.edn", "", "", "", 64, "line 6: .*--value lock"},
+		{"name-in-grant.edn", "--value lock", "", "", 0, "on 2 locks"},
+		{"name-in-grant.edn", "", `, :value {:lock "a"}}\n$`, "}", 1, ""}, // --value lock cannot read it
 	} {
 		file, err := os.ReadFile(filepath.Join("testdata", test.file))
 		if err != nil {
