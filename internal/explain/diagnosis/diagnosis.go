@@ -35,8 +35,8 @@ var (
 	ErrorEnters       = Flaw{Headline: "an acquire whose request fails reports success"}
 	ThreadEnters      = Flaw{Headline: "a second thread of the holder's process is taken for the holder"}
 	PredecessorEnters = Flaw{Headline: "a waiter whose predecessor has left enters without listing the queue again"}
-	DisconnectEnters  = Flaw{Headline: "a waiter whose connection breaks stops waiting and reports success"}
-	OwnNodeUnchecked  = Flaw{Headline: "an acquire does not check that its own node is still in the queue"}
+	DisconnectEnters  = Flaw{Headline: "a waiter whose connection breaks reports success"}
+	OwnNodeUnchecked  = Flaw{Headline: "an acquire does not check that its node is still queued"}
 	MismatchedReply   = Flaw{Headline: "an acquire takes the late reply to an earlier call for its own"}
 	ReentryUnchecked  = Flaw{Headline: "a re-acquire succeeds although the lock has passed to another client"}
 )
@@ -44,10 +44,10 @@ var (
 // The flaws of a hold that loses its key or node.
 var (
 	OutlivesLease = Flaw{
-		Headline: "a holder outlives its lease, since the lock gives it neither a deadline nor a loss signal",
+		Headline: "a holder outlives its lease, with neither a deadline nor a loss signal",
 	}
 	OutlivesSession = Flaw{
-		Headline: "a holder outlives its session, since the lock gives it neither a deadline nor a loss signal",
+		Headline: "a holder outlives its session, with neither a deadline nor a loss signal",
 	}
 	LateSignal            = Flaw{Headline: "a holder has no deadline, and no loss signal reaches it before a rival enters"}
 	LateDeadline          = Flaw{Headline: "a holder's deadline is later than the expiry of its session"}
@@ -57,7 +57,7 @@ var (
 	OldTimestamp          = named("overlap/expired/old-timestamp")
 	AdoptsOldNode         = Flaw{Headline: "an acquire succeeds through a node of an earlier session, which then expires"}
 	ReentryRestarts       = Flaw{
-		Headline: "a re-acquire after the lease resets the hold count, so its release frees the lock",
+		Headline: "a re-acquire after the lease resets the hold count",
 	}
 )
 
@@ -67,7 +67,7 @@ var (
 	AbandonedData  = named("stuck/leaked/abandoned")
 	OrphanedData   = named("stuck/leaked/lost-reply")
 	WedgedHandle   = named("errors/handle/failed-release")
-	FailedRelease  = Flaw{Headline: "a release whose request fails is not repeated, and leaves the key or node"}
+	FailedRelease  = Flaw{Headline: "a failed release is not repeated, and leaves the key or node"}
 	DeadConnection = Flaw{Headline: "a client keeps a connection that is broken, so its calls fail for good"}
 	AwaitsReplica  = Flaw{Headline: "an acquire needs more replicas than are left"}
 )
@@ -84,7 +84,7 @@ var (
 	ReplicaLacksHold   = Flaw{"a promoted replica does not have the holder's key or its renewal", true}
 	ServerClockSteps   = Flaw{"the server's clock jumps or runs fast, and ends a lease early", true}
 	ServerEndsSession  = Flaw{"the server expires a session before its timeout", true}
-	ServerListsOldNode = Flaw{"a lagging server still shows the node of an expired session", true}
+	ServerListsOldNode = Flaw{"a lagging server still shows an expired session's node", true}
 	ServerLosesTokens  = Flaw{"the server loses the counter of the fencing tokens", true}
 	ServerLosesSession = Flaw{"the server loses its data, and no longer serves its clients' sessions", true}
 )

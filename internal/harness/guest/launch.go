@@ -70,6 +70,9 @@ func Handles(path string) bool {
 	return languageOf(path) != nil && (err != nil || !info.IsDir())
 }
 
+// HasOneThread reports whether a path names a file whose language runs all code on one thread.
+func HasOneThread(path string) bool { return Handles(path) && languageOf(path).name == "node" }
+
 // Prepare writes what a guest needs into an empty directory, which must outlive the guests.
 func (f File) Prepare(ctx context.Context, directory string) (Launch, error) {
 	l := languageOf(f.Path)

@@ -44,6 +44,8 @@ type cell struct {
 	// contention, so that no cell of it is good.
 	badControls  []badControl
 	failsPlainly bool
+	// sampledControls counts the bad controls that are explained here, since the table lacks their column.
+	sampledControls int
 	// repeated says that the last stage has begun, see repeatOnTime.
 	repeated bool
 	// finished says that all its runs have been made and explained. An interrupted cell replaces one that was not.
@@ -88,6 +90,8 @@ type witness struct {
 	seed   uint64
 	// punctual says that its case and seed have the result with punctual waiters too.
 	punctual bool
+	// workload is that of its counterexample.
+	workload string
 }
 
 // fullName is what "picklock list" takes after Prefix.

@@ -23,7 +23,7 @@ const helpBeforeLegend = `Compare gives each lock the same faults, at every mome
 and a release. It then searches the good cells with drawn cases. Porcupine
 checks each history for mutual exclusion, and each overlap for linearizability.
 Nothing is excused, and a holder stops only if its lock tells it to. The
-terminal lists each lock's flaws. The page adds plots, and a table that says
+terminal lists each lock's flaws, and the page adds plots. A cell says
 
 `
 
@@ -112,10 +112,15 @@ func (c *command) run(cmd *cobra.Command, args []string) error {
 	} else if err != nil {
 		return err
 	}
+	out := terminalOf(cmd)
 	if err := c.write(cmd, t, folder); err != nil {
+		out.writeResult(t)
 		return interrupted(cmd, err, folder+" has the table and its counterexamples, but not all plots")
 	}
-	terminalOf(cmd).writeEnd(t, folder, func(dir string) string { return c.flags.In.Again("replay", dir) })
+	out.writeReplay(t, folder, func(dir string) string { return c.flags.In.Again("replay", dir) })
+	out.writeResult(t)
+	fmt.Fprintln(out.out)
+	cli.WriteLine(out.out, "Open the page: ", filepath.Join(folder, pageFile))
 	return nil
 }
 
@@ -134,7 +139,7 @@ func (c *command) fill(cmd *cobra.Command, t *table, counterexamples *staging) e
 			progress.End()
 			err := cmp.Or(t.explainCell(cmd, r, c, counterexamples), cmd.Context().Err())
 			if err == nil && r.lock.family == usersLocks && !r.complete() {
-				writeCell(cmd.ErrOrStderr(), t, r, c)
+				writeCell(cmd.ErrOrStderr(), t, c)
 			}
 			return err
 		},

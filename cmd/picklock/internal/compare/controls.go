@@ -90,12 +90,40 @@ func (t *table) creditControls(r row) (changed []*cell) {
 		if c.credit(all) {
 			changed = append(changed, c)
 		}
+		all = slices.DeleteFunc(all, func(b badControl) bool { return b.Column == c.fault })
 		failsPlainly = failsPlainly || c.fault == cases.PlainContention && c.broken()
 	}
+	sampled := map[symptom]bool{}
 	for _, c := range r.applicable() {
 		c.failsPlainly = failsPlainly
+		c.sampleControls(all, sampled)
+		if c.sampledControls > 0 && !slices.Contains(changed, c) {
+			changed = append(changed, c)
+		}
 	}
 	return changed
+}
+
+// sampleControls takes the cell's own among the controls whose column the table lacks. They change no result, but the
+// first with each symptom in a row is explained, so that the lock gets that flaw and a counterexample.
+func (c *cell) sampleControls(all []badControl, sampled map[symptom]bool) {
+	for _, b := range all {
+		w := witness{Case: b.Case, Result: b.result, origin: b.origin, seed: b.seed, workload: b.Column}
+		if b.Column == cases.PlainContention {
+			w.workload = plainContention
+		}
+		isSample := false
+		for _, r := range badResultsOf(b.result) {
+			s := symptomOf(r, b.result)
+			s.workload = w.workload
+			if b.origin == c.fault && s.text != "" && !sampled[s] {
+				c.samples[s], sampled[s], isSample = w, true, true
+			}
+		}
+		if isSample {
+			c.sampledControls++
+		}
+	}
 }
 
 // credit adds the controls that belong to the cell and have a result that it lacks. Most are its own cases anyway.

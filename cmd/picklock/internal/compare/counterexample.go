@@ -6,12 +6,15 @@ import (
 	"path/filepath"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/anomaly"
 	"github.com/picklock-dev/picklock/internal/base/impact"
 	"github.com/picklock-dev/picklock/internal/explain/diagnosis"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/reports"
+	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
@@ -30,12 +33,15 @@ type counterexample struct {
 	faultless, resent, late bool
 	name                    string // of its case, with the column
 	seed                    uint64
+	// workload names the column that a control would count for, if the table lacks it; "" for any other run.
+	workload string
 
 	place    string   // seen from the output directory; "" if it is not saved
 	staged   string   // where it is until the table is complete
 	summary  string   // what happened, in one sentence
-	pattern  string   // the number of its bug pattern, if it has one
 	verdicts []string // Porcupine's, on an overlap
+	// race is its sequence diagram if it shows the GETSET race; otherwise nil.
+	race *chart.Figure
 }
 
 const (
@@ -76,7 +82,7 @@ func reproductionOf(setup runner.Setup, traced *tracedRun, r result, w witness) 
 	c := counterexample{
 		result: r, flaw: x.Flaw, line: story.Source(x.Source).String(), overlap: x.overlap, name: w.fullName(), seed: w.seed,
 		faultless: !impact.In(traced.outcome.Timeline.History).Has(isFault), resent: x.Resent != "",
-		late: w.Overslept && !w.punctual,
+		late: w.Overslept && !w.punctual, workload: w.workload,
 	}
 	if stale := traced.report.Find(anomaly.StaleWrite); stale != nil && r == resultOverlap {
 		behind := traced.report.OverlapBehind(*stale)
@@ -99,8 +105,12 @@ func (p *reproduction) save(c *cell, in *staging) (saved counterexample, err err
 	if x.shown.Property != "" { // a command that is not simulated has no story
 		p.traced.addStory(&run, p.result, x, p.timingNotes()...)
 		saved.summary = run.Story.Headline
-		if x.agreesWithChecker() && run.Story.Mechanism != "" {
-			saved.pattern = x.reported.Finding.Mechanism.Ref
+	}
+	if p.result == resultOverlap && x.agreesWithChecker() && run.Story.Mechanism != "" &&
+		x.reported.Finding.Mechanism.Ref == mechanism.LoserEnters.Ref {
+		saved.race, err = sequenceDiagram(&run)
+		if err != nil {
+			return saved, cli.Internal(err)
 		}
 	}
 	if p.result == resultOverlap {
@@ -112,6 +122,14 @@ func (p *reproduction) save(c *cell, in *staging) (saved counterexample, err err
 		return saved, cli.Internal(err)
 	}
 	return saved, nil
+}
+
+func sequenceDiagram(run *reports.Run) (*chart.Figure, error) {
+	measured, err := measure.Of(run.Timeline)
+	if err != nil {
+		return nil, err
+	}
+	return chart.DrawPlot("sequence", chart.Sample{Run: measured, Story: run.Story})
 }
 
 func (p *reproduction) timingNotes() []story.Section {

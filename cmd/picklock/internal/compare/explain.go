@@ -36,7 +36,7 @@ type explainer struct {
 
 // explainCell needs the cells of a row in their order. It can be called again once a cell has got further runs.
 func (t *table) explainCell(cmd *cobra.Command, r row, c *cell, in *staging) error {
-	if c.bad == nil {
+	if c.bad == nil && c.sampledControls == 0 {
 		return nil
 	}
 	processors := runtime.GOMAXPROCS(1) // a simulation is fastest on one
@@ -152,7 +152,9 @@ func (e *explainer) repeatOnTime(late *reproduction) *reproduction {
 	}
 	w.Result, w.punctual = trial.Read(&setup, outcome, w.Stage), true
 	if w.Steps > mostTracedSteps {
-		late.late = symptomOf(r, w.Result) != symptomOf(r, late.witness.Result) || !slices.Contains(badResultsOf(w.Result), r)
+		// A control stands for a whole column, and like the simplest run of a cell it only has to keep its result.
+		isAlike := w.workload != "" || symptomOf(r, w.Result) == symptomOf(r, late.witness.Result)
+		late.late = !isAlike || !slices.Contains(badResultsOf(w.Result), r)
 		return late
 	}
 	punctual, err := e.reproduce(r, w)

@@ -128,10 +128,12 @@ func (t *table) writeWitnesses(w io.Writer) error {
 	return encoder.Encode(all)
 }
 
-// note explains the results that the table has, but for those whose names say it all.
-func (t *table) note() string {
+func (t *table) note() string { return noteOn(t.legend()) }
+
+// noteOn explains some results, but for those whose names say it all.
+func noteOn(results []result) string {
 	var parts []string
-	for _, r := range t.legend() {
+	for _, r := range results {
 		switch r {
 		case resultOverlap, resultStale, resultStuck, resultOK, resultElsewhere:
 		case resultNotLinearizable:

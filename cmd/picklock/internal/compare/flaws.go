@@ -18,11 +18,13 @@ type flaw struct {
 
 	lines     []string
 	sightings []sighting
+	// locks are those that showed it. Only a server's flaw has several.
+	locks []string
 }
 
 // sighting is a flaw under one fault.
 type sighting struct {
-	column column
+	fault string
 	// results are what it led to, the worst first.
 	results []result
 	// shown is the counterexample that stands for it.
@@ -32,20 +34,25 @@ type sighting struct {
 const (
 	unnamedCause     = "the cause has no name; the counterexample has the facts"
 	noCounterexample = "the cause is unknown, since the run was not repeated"
-	serverLead       = "What the server loses or ends early:"
 )
 
-// flaws groups the counterexamples of a row. The flaws that need no fault come first, then the worst, and then those
-// that most faults showed.
-func (t *table) flaws(r row) (own, ofServer []*flaw) {
-	var all []*flaw
-	for k, c := range r.cells {
-		for _, seen := range c.flawedRuns() {
-			i := slices.IndexFunc(all, func(f *flaw) bool { return f.Flaw == seen.flaw })
-			if i < 0 {
-				i, all = len(all), append(all, &flaw{Flaw: seen.flaw})
+// ownFlaws are those that the lock of a row is to blame for.
+func (t *table) ownFlaws(r row) []*flaw {
+	return slices.DeleteFunc(t.flaws(r), func(f *flaw) bool { return f.OfServer })
+}
+
+// flaws groups the counterexamples of some rows. The flaws that need no fault come first, then the worst, and then
+// those that most faults showed.
+func (t *table) flaws(rows ...row) (all []*flaw) {
+	for k, col := range t.columns {
+		for _, r := range rows {
+			for _, seen := range r.cells[k].flawedRuns() {
+				i := slices.IndexFunc(all, func(f *flaw) bool { return f.Flaw == seen.flaw })
+				if i < 0 {
+					i, all = len(all), append(all, &flaw{Flaw: seen.flaw})
+				}
+				all[i].add(r.lock, cmp.Or(seen.workload, col.phrase()), seen)
 			}
-			all[i].add(t.columns[k], seen)
 		}
 	}
 	slices.SortStableFunc(all, func(a, b *flaw) int {
@@ -54,14 +61,7 @@ func (t *table) flaws(r row) (own, ofServer []*flaw) {
 		}
 		return cmp.Or(a.effects()[0].rank-b.effects()[0].rank, len(b.sightings)-len(a.sightings))
 	})
-	for _, f := range all {
-		if f.OfServer {
-			ofServer = append(ofServer, f)
-		} else {
-			own = append(own, f)
-		}
-	}
-	return own, ofServer
+	return all
 }
 
 // flawedRuns has a headline for each counterexample, and a stand-in for each result without one. It takes a nil cell.
@@ -85,16 +85,19 @@ func (c *cell) flawedRuns() (all []counterexample) {
 	return all
 }
 
-// add needs the counterexamples of a column one after the other.
-func (f *flaw) add(in column, seen counterexample) {
+func (f *flaw) add(l lock, fault string, seen counterexample) {
+	if !slices.Contains(f.locks, l.String()) {
+		f.locks = append(f.locks, l.String())
+	}
 	if seen.line != "" && !slices.Contains(f.lines, seen.line) {
 		f.lines = append(f.lines, seen.line)
 		slices.SortFunc(f.lines, func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) })
 	}
-	if len(f.sightings) == 0 || f.sightings[len(f.sightings)-1].column.name != in.name {
-		f.sightings = append(f.sightings, sighting{column: in, shown: seen})
+	i := slices.IndexFunc(f.sightings, func(s sighting) bool { return s.fault == fault })
+	if i < 0 {
+		i, f.sightings = len(f.sightings), append(f.sightings, sighting{fault: fault, shown: seen})
 	}
-	s := &f.sightings[len(f.sightings)-1]
+	s := &f.sightings[i]
 	if seen.isClearerThan(s.shown) {
 		s.shown = seen
 	}
@@ -126,19 +129,22 @@ func (c counterexample) isClearerThan(other counterexample) bool {
 
 func (s sighting) String() string {
 	if s.shown.resent {
-		return s.column.phrase() + " (resent command)"
+		return s.fault + " (resent command)"
 	}
-	return s.column.phrase()
+	return s.fault
+}
+
+func (f *flaw) headline() string {
+	first, size := utf8.DecodeRuneInString(f.Headline)
+	return string(unicode.ToUpper(first)) + f.Headline[size:]
 }
 
 // sentence is the headline with the lines to look at.
 func (f *flaw) sentence() string {
-	first, size := utf8.DecodeRuneInString(f.Headline)
-	text := string(unicode.ToUpper(first)) + f.Headline[size:]
-	if f.lines != nil {
-		text += " (" + strings.Join(f.lines, ", ") + ")"
+	if f.lines == nil {
+		return f.headline()
 	}
-	return text
+	return f.headline() + " (" + strings.Join(f.lines, ", ") + ")"
 }
 
 // effect has the sightings of a flaw that have the same worst result and verdict.
@@ -178,6 +184,15 @@ func (e effect) lead() string {
 		return "needs no fault, seen with"
 	}
 	return "seen with"
+}
+
+// worst is the result as a cell shows it.
+func (e effect) worst() result {
+	first := e.sightings[0]
+	if first.results[0] == resultOverlap && first.shown.overlap == checker.Violated {
+		return resultNotLinearizable
+	}
+	return first.results[0]
 }
 
 // verdictPhrases follow the name of an overlap.

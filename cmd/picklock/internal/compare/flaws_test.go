@@ -29,14 +29,13 @@ func flawsOf(t *testing.T, lock string, seeds int, columns ...string) (own []dia
 	if err := new(command).fill(quietCommand(t.Context()), table, &staging{folder: t.TempDir()}); err != nil {
 		t.Fatal(err)
 	}
-	flaws, ofServer := table.flaws(table.rows[0])
-	for _, f := range slices.Concat(flaws, ofServer) {
+	for _, f := range table.flaws(table.rows[0]) {
 		isSaved := slices.ContainsFunc(f.sightings, func(s sighting) bool { return s.shown.place != "" })
 		if !isSaved || f.Headline == unnamedCause {
 			t.Errorf("%s: %q lacks a name or a counterexample", lock, f.Headline)
 		}
 	}
-	for _, f := range flaws {
+	for _, f := range table.ownFlaws(table.rows[0]) {
 		own = append(own, f.Flaw)
 		if f.needsNoFault() {
 			faultless++
@@ -52,6 +51,15 @@ func TestOneFlawDoesNotHideAnother(t *testing.T) {
 	want := []diagnosis.Flaw{diagnosis.TimeoutEnters, diagnosis.CancelEnters, diagnosis.AbandonedData}
 	if got, faultless := flawsOf(t, "zk/fair", 1, "timeout"); !slices.Equal(got, want) || faultless != len(want) {
 		t.Errorf("%v, of which %d need no fault", got, faultless)
+	}
+}
+
+// The table has no column for plain contention, and the fault adds nothing.
+func TestControlGivesAFlaw(t *testing.T) {
+	for lock, want := range map[string]int{"redis/excludes-nobody": 1, "redis/getset-classic": 0} {
+		if got, faultless := flawsOf(t, lock, 1, "lost-reply/reset/first/acquire-1"); len(got) != want || faultless != want {
+			t.Errorf("%s: %v, of which %d need no fault", lock, got, faultless)
+		}
 	}
 }
 

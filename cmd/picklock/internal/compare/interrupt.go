@@ -22,9 +22,12 @@ func writeFinishedCells(cmd *cobra.Command, t *table, folder string) error {
 	if len(t.rows) == 0 {
 		return interrupted(cmd, nil, nothingFinished)
 	}
+	out := terminalOf(cmd)
 	if isLastRowPartial {
-		terminalOf(cmd).writeRow(t, len(t.rows)-1)
+		out.writeRow(t, len(t.rows)-1)
 	}
+	out.writeServers(t)
+	out.writeResult(t)
 	if _, err := os.Stat(filepath.Join(folder, pageFile)); err == nil {
 		folder = filepath.Join(folder, partialFolder)
 	}

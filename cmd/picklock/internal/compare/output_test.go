@@ -82,26 +82,38 @@ func TestRowInWords(t *testing.T) {
 		{result: resultOverlap, flaw: race, overlap: checker.Violated, resent: true},
 	}
 	var out strings.Builder
-	terminal{out: &out}.writeRow(table, 0)
+	w := terminal{out: &out}
+	w.writeRow(table, 0)
+	w.writeServers(table)
+	w.writeResult(table)
 	const want = `
-YOUR LOCKS
-
-mine: a lease of 10s (6 histories)
+mine: a lease of 10s
   1. An expiry
-     two holders, but linearizable; needs no fault, seen with reentry
+     two holders; needs no fault, seen with reentry
   2. A race (lock.go:9, lock.go:20)
-     two holders, not linearizable (also stale write); seen with timeout,
-       pause (resent command)
-     two holders, but linearizable (also stale write); seen with reentry
+     two holders*; seen with timeout, pause (resent command)
+     two holders; seen with reentry
   3. The cause has no name; the counterexample has the facts
      stuck; seen with crash
   4. The cause is unknown, since the run was not repeated
      token refused; seen with slow-request
-  What the server loses or ends early:
-   - The server loses a holder's key or node
-     two holders, not linearizable; seen with pause
-  Not tested with: long-work
-  Ok, as far as tested, with: plain contention
+
+What Redis does to the locks:
+   - The server loses a holder's key or node (pause)
+
+The worst result under each fault. * not linearizable, since the first hold had
+not expired. "token refused": the data store rejected the holder's fencing
+token. "not tested": no fault hit a contended lock that works without it.
+                  mine
+plain contention  ok
+long-work         not tested
+timeout           two holders*
+reentry           two holders
+crash             stuck
+pause             two holders*
+slow-request      token refused
+lost-request      -
+flaws of its own  4
 `
 	if out.String() != want {
 		t.Error(&out)
@@ -121,6 +133,43 @@ func TestTextFitsItsWidth(t *testing.T) {
 		if got := strings.Count(out.String(), "server-outage"); got != 1 {
 			t.Errorf("server-outage is named %d times in %d columns:\n%s", got, width, &out)
 		}
+	}
+}
+
+func TestResultFitsTheTerminal(t *testing.T) {
+	for locks, wantCells := range []bool{1: true, 2: true, 3: true, 4: true, 5: false} {
+		var rows [][2]string
+		for range locks {
+			rows = append(rows, [2]string{"redis/locker:grace=on,replicas=1", everyKind})
+		}
+		if rows == nil {
+			continue
+		}
+		table := sample(rows...)
+		var out strings.Builder
+		terminal{out: &out}.writeResult(table)
+		lines := strings.Split(strings.TrimSpace(out.String()), "\n")
+		if slices.ContainsFunc(lines, func(line string) bool { return len(line) > defaultWidth }) ||
+			strings.HasPrefix(lines[len(lines)-1], ownFlawsLabel) != wantCells ||
+			strings.Count(out.String(), "replicas=1") != locks {
+			t.Errorf("with %d locks:\n%s", locks, &out)
+		}
+	}
+}
+
+func TestServerIsToldOnce(t *testing.T) {
+	table := sample([2]string{"a", "ok O"}, [2]string{"b", "O O"}, [2]string{"c", "ok ok"})
+	for _, c := range table.applicable() {
+		if c.broken() {
+			c.saved[resultOverlap] = counterexample{result: resultOverlap, flaw: diagnosis.ServerLosesHold}
+		}
+	}
+	servers := table.servers()
+	if len(servers) != 1 || len(servers[0].flaws) != 1 || len(table.ownFlaws(table.rows[1])) != 0 {
+		t.Fatalf("%+v", servers)
+	}
+	if got := servers[0].scopeOf(servers[0].flaws[0]); got != "plain contention, long-work; only a and b" {
+		t.Error(got)
 	}
 }
 

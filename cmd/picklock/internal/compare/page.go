@@ -2,6 +2,7 @@ package compare
 
 import (
 	"bytes"
+	"cmp"
 	_ "embed"
 	"encoding/base64"
 	"fmt"
@@ -14,39 +15,65 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/theme"
 	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/reports/chart"
 )
 
 //go:embed page.html
 var pageSource string
 
-// pageFigureWidth gives the plots type of about the size of the page's own.
-const pageFigureWidth = 110 * vg.Millimeter
+// These widths give the figures type of about the size of the page's own. The race must be legible on a phone too.
+const (
+	pageFigureWidth = 110 * vg.Millimeter
+	pageRaceWidth   = 90 * vg.Millimeter
+)
 
 type pageData struct {
-	Theme             template.CSS
-	Intro, ServerLead string
-	Columns           []pageTerm
-	Rows              []pageRow
-	Legend            []pageLabel
-	Summary           []string
-	Details           []pageDetails
-	Failures          []string
-	Plots             []pagePlot
+	Theme   template.CSS
+	Intro   string
+	Columns []pageTerm
+	Rows    []pageRow
+	// ByFault has the same cells as Rows. It is shown in their place, and is nil unless there are few locks.
+	ByFault  []pageFault
+	Race     *pageRace
+	Servers  []pageServer
+	Legend   []pageLabel
+	Summary  []string
+	Details  []pageDetails
+	Failures []string
+	Plots    []pagePlot
 }
 
 type pageTerm struct{ Name, Phrase, About string }
 
 type pageRow struct {
-	Name, Heading   string
-	Notes           []string
-	Cells           [][]pageLabel
-	Flaws, OfServer []pageFlaw
-	Others          []string
+	ID, Name, Heading string
+	Notes             []string
+	Cells             [][]pageLabel
+	Flaws             []pageFlaw
+}
+
+type pageFault struct {
+	pageTerm
+
+	Cells [][]pageLabel
+}
+
+type pageRace struct {
+	Lock, Fault, Link, Summary string
+	SVG                        template.URL
+}
+
+type pageServer struct {
+	Lead  string
+	Flaws []pageFlaw
 }
 
 type pageFlaw struct {
-	Sentence string
-	Effects  []pageEffect
+	Headline string
+	// Lines are those to look at, and Locks those that showed a server's flaw.
+	Lines, Locks string
+	NeedsNoFault bool
+	Effects      []pageEffect
 }
 
 // pageEffect links each fault to its counterexample, if that is saved.
@@ -67,20 +94,44 @@ type pagePlot struct {
 	SVG                        template.URL
 }
 
-func (t *table) writePage(w io.Writer, plots []plot) error {
-	page := pageData{Theme: template.CSS(theme.CSS), Intro: introduction, ServerLead: serverLead, Summary: t.summary()}
+func (t *table) writePage(w io.Writer, plots []plot) (err error) {
+	page := pageData{Theme: template.CSS(theme.CSS), Intro: introduction, Summary: t.summary()}
 	for _, failure := range t.failures() {
 		page.Failures = append(page.Failures, visible.Line(failure))
 	}
+	t.addCells(&page)
+	for _, s := range t.servers() {
+		page.Servers = append(page.Servers, pageServer{s.lead(), pageFlaws(s.flaws)})
+	}
+	for _, r := range t.legend() {
+		page.Legend = append(page.Legend, r.label(""))
+	}
+	page.Race, err = t.pageRace()
+	if err != nil {
+		return err
+	}
+	for _, p := range plots {
+		shown := pagePlot{Title: p.title, Note: p.note, Place: p.place}
+		if p.figure != nil {
+			shown.Method = p.figure.Caption()
+			shown.SVG, err = embeddedSVG(p.figure, pageFigureWidth)
+			if err != nil {
+				return err
+			}
+		}
+		page.Plots = append(page.Plots, shown)
+	}
+	return template.Must(template.New("compare").Parse(pageSource)).Execute(w, page)
+}
+
+func (t *table) addCells(page *pageData) {
 	for _, c := range t.columns {
 		page.Columns = append(page.Columns, pageTerm{c.name, c.phrase(), visible.Line(c.about)})
 	}
 	for i, r := range t.rows {
-		shown := pageRow{Name: visible.Line(r.lock.String()), Notes: t.notes(r), Heading: t.heading(i)}
-		own, ofServer := t.flaws(r)
-		shown.Flaws, shown.OfServer = pageFlaws(own), pageFlaws(ofServer)
-		for _, o := range t.otherResults(r) {
-			shown.Others = append(shown.Others, o.lead+": "+strings.Join(o.faults, ", "))
+		shown := pageRow{
+			ID: fmt.Sprint("lock:", i+1), Name: visible.Line(r.lock.String()), Notes: t.notes(r), Heading: t.heading(i),
+			Flaws: pageFlaws(t.ownFlaws(r)),
 		}
 		for k, c := range r.cells {
 			id := ""
@@ -92,22 +143,35 @@ func (t *table) writePage(w io.Writer, plots []plot) error {
 		}
 		page.Rows = append(page.Rows, shown)
 	}
-	for _, r := range t.legend() {
-		page.Legend = append(page.Legend, r.label(""))
+	if !t.hasFewLocks() {
+		return
 	}
-	for _, p := range plots {
-		shown := pagePlot{Title: p.title, Note: p.note, Place: p.place}
-		if p.figure != nil {
-			shown.Method = p.figure.Caption()
-			var svg bytes.Buffer
-			if err := p.figure.ForPaper(pageFigureWidth, "").WriteSVG(&svg); err != nil {
-				return err
-			}
-			shown.SVG = template.URL("data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString(svg.Bytes()))
+	for k, c := range page.Columns {
+		fault := pageFault{pageTerm: c}
+		for _, r := range page.Rows {
+			fault.Cells = append(fault.Cells, r.Cells[k])
 		}
-		page.Plots = append(page.Plots, shown)
+		page.ByFault = append(page.ByFault, fault)
 	}
-	return template.Must(template.New("compare").Parse(pageSource)).Execute(w, page)
+}
+
+// pageRace is nil if no lock has the GETSET race.
+func (t *table) pageRace() (*pageRace, error) {
+	c, saved := t.featuredCounterexample()
+	if saved.race == nil {
+		return nil, nil
+	}
+	svg, err := embeddedSVG(saved.race, pageRaceWidth)
+	return &pageRace{
+		Lock: visible.Line(c.lock.String()), Fault: cmp.Or(saved.workload, t.phraseOf(c)), Link: saved.link(cli.ReportFile),
+		Summary: saved.summary, SVG: svg,
+	}, err
+}
+
+func embeddedSVG(f *chart.Figure, width vg.Length) (template.URL, error) {
+	var svg bytes.Buffer
+	err := f.ForPaper(width, "").WriteSVG(&svg)
+	return template.URL("data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString(svg.Bytes())), err
 }
 
 func pageLabels(c *cell, id string) (all []pageLabel) {
@@ -119,7 +183,13 @@ func pageLabels(c *cell, id string) (all []pageLabel) {
 
 func pageFlaws(flaws []*flaw) (all []pageFlaw) {
 	for _, f := range flaws {
-		shown := pageFlaw{Sentence: visible.Line(f.sentence())}
+		shown := pageFlaw{
+			Headline: visible.Line(f.headline()), Lines: visible.Line(strings.Join(f.lines, ", ")),
+			NeedsNoFault: f.needsNoFault(),
+		}
+		if f.OfServer {
+			shown.Locks = visible.Line(strings.Join(f.locks, ", "))
+		}
 		for _, e := range f.effects() {
 			effect := pageEffect{Text: e.String(), Class: e.sightings[0].results[0].key, Lead: e.lead()}
 			for _, s := range e.sightings {

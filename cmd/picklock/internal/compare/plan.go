@@ -11,6 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
 	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/harness/guest"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -59,7 +60,7 @@ func (c *command) plan(cmd *cobra.Command, words []string) (*table, error) {
 // preemptingCommand leaves out Node, whose code runs on one thread. The plain build of a Go lock cannot preempt it.
 func (c *command) preemptingCommand(locks []lock) string {
 	in := c.flags.In.Pkg
-	if in == nil || locks[0].family != usersLocks || strings.HasPrefix(locks[0].Name, "node/") {
+	if in == nil || locks[0].family != usersLocks || guest.HasOneThread(in.Name) {
 		return ""
 	}
 	return visible.Shell(append([]string{cli.ProgramName(), "run", "--in", in.Name}, in.Flags...)...)

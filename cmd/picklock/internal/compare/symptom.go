@@ -12,13 +12,15 @@ import (
 type symptom struct {
 	result result
 	text   string
+	// workload keeps a control apart from the runs with a fault, see counterexample.
+	workload string
 }
 
 func symptomOf(r result, of *trial.Result) symptom {
 	if r == resultFailed {
-		return symptom{r, of.FailedAt}
+		return symptom{result: r, text: of.FailedAt}
 	}
-	return symptom{r, of.Symptoms[r.kind]}
+	return symptom{result: r, text: of.Symptoms[r.kind]}
 }
 
 // sample keeps a witness if it is the simplest with its symptom.
@@ -32,7 +34,7 @@ func (c *cell) sample(r result, w witness) {
 func (c *cell) unexplainedSymptoms() []symptom {
 	all := slices.SortedFunc(maps.Keys(c.samples), func(a, b symptom) int {
 		return cmp.Or(simplerFirst(c.samples[a], c.samples[b]), cmp.Compare(a.result.key, b.result.key),
-			cmp.Compare(a.text, b.text))
+			cmp.Compare(a.text, b.text), cmp.Compare(a.workload, b.workload))
 	})
 	return slices.DeleteFunc(all, func(s symptom) bool { return c.explained[s] })
 }

@@ -40,7 +40,7 @@ func (r row) applicable() []*cell {
 // histories counts those behind the cells. Porcupine has checked each.
 func histories(cells []*cell) (sum int) {
 	for _, c := range cells {
-		sum += c.runs
+		sum += c.runs + c.addedNothing + c.sampledControls
 	}
 	return sum
 }
@@ -69,6 +69,9 @@ func (t *table) notes(r row) (notes []string) {
 	}
 	return notes
 }
+
+// hasFewLocks says that the table is easier to read with a row for each fault.
+func (t *table) hasFewLocks() bool { return len(t.rows) <= 4 }
 
 // applicable lists the cells that have runs, row by row.
 func (t *table) applicable() (cells []*cell) {

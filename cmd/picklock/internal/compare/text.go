@@ -10,7 +10,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
@@ -19,11 +18,11 @@ import (
 
 const defaultWidth = 80
 
-const introduction = "Each lock meets the same faults in a simulation, while its holders write to a data store. " +
-	"Porcupine checks every history for mutual exclusion: did two clients hold the lock at once? If so, it also " +
-	"checks linearizability: had the first hold expired, so that even a correct lock could do that?"
+const introduction = "Each lock meets the same faults in a simulation. Porcupine checks every history for mutual " +
+	"exclusion: did two clients hold the lock at once? A star says that this was not linearizable either, since the " +
+	"first hold had not expired."
 
-// terminal lists the flaws of each lock.
+// terminal lists the flaws of each lock, and ends with the result.
 type terminal struct {
 	out   io.Writer
 	width int // 0 for the default
@@ -50,24 +49,19 @@ func (w terminal) paragraph(text, indent string) {
 func (w terminal) writeRow(t *table, i int) {
 	r := t.rows[i]
 	fmt.Fprintln(w.out)
-	if heading := t.heading(i); heading != "" {
+	if heading := t.heading(i); heading != "" && !t.hasFewLocks() {
 		fmt.Fprintf(w.out, "%s\n\n", strings.ToUpper(heading))
 	}
 	title := r.lock.String()
 	if notes := t.notes(r); notes != nil {
 		title += ": " + strings.Join(notes, "; ")
 	}
-	count := "(" + historyCount(r.applicable()) + ")"
-	w.wrap("", "    ", append(strings.Fields(visible.Line(title)), count))
-	own, ofServer := t.flaws(r)
-	for n, f := range own {
+	w.paragraph(title, "    ")
+	for n, f := range t.ownFlaws(r) {
 		w.writeFlaw(fmt.Sprintf("%3d. ", n+1), f)
 	}
-	if ofServer != nil {
-		w.wrap("  ", "     ", strings.Fields(serverLead))
-	}
-	for _, f := range ofServer {
-		w.writeFlaw("   - ", f)
+	if t.printsCells() {
+		return
 	}
 	for _, o := range t.otherResults(r) {
 		w.wrap("  ", "     ", slices.Concat(strings.Fields(o.lead+":"), withCommas(o.faults)))
@@ -82,7 +76,18 @@ func (w terminal) writeFlaw(head string, f *flaw) {
 		for _, s := range e.sightings {
 			faults = append(faults, s.String())
 		}
-		w.wrap(indent, indent+"  ", slices.Concat(strings.Fields(e.String()+";"), []string{e.lead()}, withCommas(faults)))
+		w.wrap(indent, indent+"  ", slices.Concat([]string{e.worst().name + ";", e.lead()}, withCommas(faults)))
+	}
+}
+
+// writeServers lists once for each server the flaws that no lock is to blame for.
+func (w terminal) writeServers(t *table) {
+	for _, s := range t.servers() {
+		fmt.Fprintln(w.out)
+		w.paragraph(s.lead()+":", "")
+		for _, f := range s.flaws {
+			w.wrap("   - ", "     ", strings.Fields(visible.Line(f.sentence()+" ("+s.scopeOf(f)+")")))
+		}
 	}
 }
 
@@ -99,12 +104,15 @@ func withCommas(items []string) (parts []string) {
 // phrase names a column for people, since "ok with none" would say the opposite of what is meant.
 func (c column) phrase() string {
 	if c.Word == cases.Prefix+cases.PlainContention {
-		return "plain contention"
+		return plainContention
 	}
 	return c.name
 }
 
+const plainContention = "plain contention"
+
 func (w terminal) writeSummary(t *table) {
+	w.writeServers(t)
 	fmt.Fprintln(w.out)
 	w.paragraph(strings.Join(t.summary(), " "), "")
 	for _, failure := range t.failures() {
@@ -113,24 +121,29 @@ func (w terminal) writeSummary(t *table) {
 }
 
 // writeCell is the progress of a user's lock, whose row can take minutes.
-func writeCell(out io.Writer, t *table, r row, c *cell) {
-	fault := t.columns[slices.Index(r.cells, c)].phrase()
-	cli.WriteLine(out, "so far: ", fmt.Sprintf("%s with %s: %s", c.lock, fault, quantity.List(namesOf(c.results()))))
+func writeCell(out io.Writer, t *table, c *cell) {
+	results := quantity.List(namesOf(c.results()))
+	cli.WriteLine(out, "so far: ", fmt.Sprintf("%s with %s: %s", c.lock, t.phraseOf(c), results))
 }
 
-// writeEnd says what to look at next. replay gives the command that repeats the run in a directory.
-func (w terminal) writeEnd(t *table, folder string, replay func(dir string) string) {
-	if c, saved := t.featuredCounterexample(); c != nil {
-		fault := t.columns[slices.IndexFunc(t.columns, func(col column) bool { return col.name == c.fault })].phrase()
-		sentence := fmt.Sprintf("Replay a counterexample, such as that of %s under %s:", c.lock, fault)
-		if saved.pattern == mechanism.LoserEnters.Ref {
-			sentence = fmt.Sprintf("Replay the GETSET race, which gave %s two holders under %s:", c.lock, fault)
-		}
-		fmt.Fprintln(w.out)
-		w.paragraph(sentence, "")
-		fmt.Fprintf(w.out, "  %s\n", replay(filepath.Join(folder, saved.place)))
+// writeReplay suggests a counterexample. replay gives the command that repeats the run in a directory.
+func (w terminal) writeReplay(t *table, folder string, replay func(dir string) string) {
+	c, saved := t.featuredCounterexample()
+	if c == nil {
+		return
 	}
-	fmt.Fprintf(w.out, "\nOpen the page:\n  %s\n", visible.Line(filepath.Join(folder, pageFile)))
+	fault := cmp.Or(saved.workload, t.phraseOf(c))
+	sentence := fmt.Sprintf("Replay a counterexample, such as that of %s under %s:", c.lock, fault)
+	if saved.race != nil {
+		sentence = fmt.Sprintf("Replay the GETSET race, which gave %s two holders under %s:", c.lock, fault)
+	}
+	fmt.Fprintln(w.out)
+	w.paragraph(sentence, "")
+	fmt.Fprintf(w.out, "  %s\n", replay(filepath.Join(folder, saved.place)))
+}
+
+func (t *table) phraseOf(c *cell) string {
+	return t.columns[slices.IndexFunc(t.columns, func(col column) bool { return col.name == c.fault })].phrase()
 }
 
 // featuredCounterexample is the GETSET race if it was found, best in the column that is made for it. Otherwise it is
@@ -138,16 +151,16 @@ func (w terminal) writeEnd(t *table, folder string, replay func(dir string) stri
 func (t *table) featuredCounterexample() (featured *cell, saved counterexample) {
 	best := 0
 	for _, c := range t.applicable() {
-		for _, r := range badResults {
+		for _, seen := range c.counterexamples() {
 			rank := 1
-			if c.saved[r].pattern == mechanism.LoserEnters.Ref && r == resultOverlap {
+			if seen.race != nil {
 				rank++
 				if c.fault == cases.ExpiryRace {
 					rank++
 				}
 			}
-			if c.saved[r].place != "" && rank > best {
-				best, featured, saved = rank, c, c.saved[r]
+			if seen.place != "" && rank > best {
+				best, featured, saved = rank, c, seen
 			}
 		}
 	}
