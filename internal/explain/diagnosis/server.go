@@ -62,7 +62,7 @@ func (r *run) passedOnServerClock(began time.Duration) time.Duration {
 	span := lease - tolerance.Clock(lease)
 	var ends []time.Duration
 	for i := range clocks {
-		ends = append(ends, clocks[i].Passes(began, span))
+		ends = append(ends, clocks[i].Passes(began-1, span)) // a step can follow the write in the same instant
 	}
 	if ends == nil {
 		return began + span

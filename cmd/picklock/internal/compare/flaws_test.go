@@ -125,7 +125,8 @@ func TestFlawOfAnOverlap(t *testing.T) {
 		{"redis/getset", "pause/write/successor", diagnosis.OutlivesLease},
 		{"redis/getset", "pause/after/waiter/acquire-1", diagnosis.OldTimestamp},
 		{"redis/getset", "reentry/after-lease", diagnosis.ReentryRestarts},
-		{"redis/getset", "server-clock/forward/successor/acquire-2", diagnosis.ServerClockSteps},
+		{"redis/getset", "server-clock/forward/successor/acquire-2", diagnosis.OldTimestamp}, // read before the step
+		{"redis/setnx-px", "server-clock/forward/first/acquire-2", diagnosis.ServerClockSteps},
 		{"redis/getset", "failover/lagging/successor/work", diagnosis.ReplicaLacksHold},
 		{"redis/getset-classic", "lost-request/silent/first/release-1", diagnosis.ForeignRelease}, // after a harmless race
 		{"redis/getset-classic", "client-skew/back/waiter/wait", diagnosis.SkewedClock},
