@@ -13,22 +13,30 @@ import (
 	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 
-// word is the headline of a cause, if it has a name, and then its clauses. It is "" if the violation says it all.
+// word is the headline of a cause, if it has a flaw, and then its clauses. It is "" if the violation says it all.
 func (d *dataLog) word(c cause.Cause) string {
-	var clauses []string
+	var clauses, preemptions []string
 	aborted := slices.ContainsFunc(c.Clauses, func(x cause.Clause) bool { return x.Fact == cause.Aborted })
 	for _, clause := range c.Clauses {
-		if !aborted || clause.Fact == cause.Preempted {
+		if clause.Fact == cause.Preempted {
+			preemptions = append(preemptions, wording{d, clause}.text())
+		} else if !aborted {
 			clauses = append(clauses, wording{d, clause}.text())
 		}
 	}
+	for _, clause := range c.FlawClauses {
+		if text := (wording{d, clause}).text(); !slices.Contains(clauses, text) {
+			clauses = append(clauses, text)
+		}
+	}
+	clauses = append(clauses, preemptions...)
 	if n := len(c.Clauses); n > 0 && c.Clauses[n-1].Fact == cause.Preempted {
 		clauses = append(clauses, "without preemption the run passes")
 	}
-	if c.Kind == nil || aborted {
+	if c.Flaw == nil || aborted {
 		return strings.Join(clauses, "; ")
 	}
-	return c.Kind.About + ": " + strings.Join(clauses, "; ")
+	return c.Headline() + ": " + strings.Join(clauses, "; ")
 }
 
 // wording puts a clause into words. It uses the clause's fields, and infers nothing.
@@ -39,7 +47,8 @@ type wording struct {
 
 func (w wording) text() string {
 	for _, sentence := range []func() string{
-		w.ofSubject, w.ofData, w.ofLeftovers, w.ofCalls, w.ofRequests, w.ofRenewals, w.ofActivity, w.ofOthers,
+		w.ofSubject, w.ofData, w.ofLeftovers, w.ofCalls, w.ofRequests, w.ofRenewals, w.ofActivity, w.ofFlaws,
+		w.ofOthers,
 	} {
 		if text := sentence(); text != "" {
 			return text

@@ -87,7 +87,7 @@ func TestCausesOfBuiltInLocks(t *testing.T) {
 	}
 }
 
-// Each case has the name that 7f16eeb2 gave it, whose headline was not true.
+// Each case has the name that an earlier release gave it, whose headline was not true.
 func TestCausesOfPublishedLocks(t *testing.T) {
 	const crashed = `{c1: [lock, work 2s, unlock], c2: [wait 1.2s, lock, work 500ms, unlock], ` +
 		`c3: [wait 1.2s, lock, work 500ms, unlock]}`
@@ -102,6 +102,10 @@ func TestCausesOfPublishedLocks(t *testing.T) {
 			"late GETSET", "redis/getset", `{c1: [lock, work 2s, unlock], c2: [wait 1.2s, lock, work 500ms, unlock], ` +
 				`c3: [wait 2.5s, lock, unlock]}`,
 			"crash c1 at 100ms\ndelay reply of c2>redis by 1200ms on c2 before GET", "overlap/expired/old-timestamp", getSet,
+		},
+		{
+			"long work", "redis/getset", `{c1: [lock, work 2s, unlock], c2: [wait 1.2s, lock, unlock], c3: [wait 1ms]}`, "",
+			"overlap/expired/deadline", "overlap/overwritten/acquire",
 		},
 		{
 			"data loss", "zk/fair-repaired", `{c1: [lock, work 2s, unlock], c2: [wait 50ms, lock, unlock], c3: [wait 1ms]}`,

@@ -6,8 +6,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl/redislock"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
@@ -56,9 +58,26 @@ func (r *run) finishEvidence() {
 	}
 	log.LockKeys = r.observer.KeyNames(r.recorder.history.Header.LockKeys)
 	log.Stalls, log.BlockedLoops = r.stalls.all(), slices.Clone(r.blockedLoops)
+	log.DataLosses = r.dataLosses(log.ZooKeeper)
 	decodeRecords(log)
 	r.locateMethods(log)
 	r.recording.outcome.Evidence = log
+}
+
+// dataLosses reads the plan, since the history does not say whether a restart kept the data.
+func (r *run) dataLosses(zooKeeper bool) (times []time.Duration) {
+	events := r.recorder.history.Events
+	for i := range events {
+		e := &events[i]
+		if e.F != history.FaultApplied || e.Fault == nil {
+			continue
+		}
+		isLoss := func(f faults.Fault) bool { return (f.Empty || f.Kind == faults.RollBack) && f.String() == e.Command }
+		if e.Fault.Kind == history.FaultFailOver && !zooKeeper || slices.ContainsFunc(r.setup.Plan, isLoss) {
+			times = append(times, e.Time)
+		}
+	}
+	return times
 }
 
 // noteBackground records what the locks of the other holders are doing when a client acquires.

@@ -36,7 +36,8 @@ func checkCause(t *testing.T, res *result) {
 		t.Errorf("%v\n\n%s", err, res.story())
 	}
 	data := cause.Join(res.Timeline, res.Timeline.Header.Lock, cmp.Or(res.Evidence, &evidence.Log{}))
-	for _, clause := range data.Explain(res.choice.Violation).Clauses {
+	explained := data.Explain(res.choice.Violation)
+	for _, clause := range slices.Concat(explained.Clauses, explained.FlawClauses) {
 		if !slices.ContainsFunc(falsified(clause, data), func(c cause.Clause) bool {
 			return verify.Cause(res.Timeline, res.Evidence, []cause.Clause{c}) != nil
 		}) {
@@ -65,6 +66,9 @@ func falsified(c cause.Clause, data *cause.Data) (variants []cause.Clause) {
 	if c.Event != nil {
 		vary(func(c *cause.Clause) { c.Event = data.Invocation(0) })
 		vary(func(c *cause.Clause) { c.Event = &data.History.Events[len(data.History.Events)-1] })
+	}
+	if c.From != 0 {
+		vary(func(c *cause.Clause) { c.From += time.Hour })
 	}
 	if c.To != 0 {
 		vary(func(c *cause.Clause) { c.To += time.Hour })

@@ -88,12 +88,14 @@ func (c claim) refute() (why string) {
 			return "it cites an entry that is not on record"
 		}
 	}
-	check, known := checks[c.Fact]
-	if !known {
-		check, known = functionChecks[c.Fact]
+	var check func(claim) bool
+	for _, table := range []map[cause.Fact]func(claim) bool{checks, functionChecks, flawChecks} {
+		if table[c.Fact] != nil {
+			check = table[c.Fact]
+		}
 	}
 	switch {
-	case !known:
+	case check == nil:
 		return "nothing checks this fact"
 	case c.Event != nil && c.event(func(e *history.Event) bool { return e == c.Event }) == nil:
 		return "it cites an event that is not in the history"

@@ -3,6 +3,7 @@ package verify
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/repair"
@@ -24,7 +25,7 @@ func Outcome(o *runner.Outcome) error {
 	data := cause.Join(o.Timeline, o.Timeline.Header.Lock, o.Evidence)
 	for _, v := range cause.Candidates(o.Verdicts, nil, cause.MostCandidates) {
 		c := data.Explain(v.Violation)
-		err := Cause(o.Timeline, o.Evidence, c.Clauses)
+		err := Cause(o.Timeline, o.Evidence, slices.Concat(c.Clauses, c.FlawClauses))
 		if err == nil {
 			err = Headline(o.Timeline, o.Evidence, v.Violation, c)
 		}

@@ -54,6 +54,9 @@ func withAliases(seed cause.Defect, all []alias) cause.Defect {
 // WithAliases adds the earlier names of a defect.
 func WithAliases(seed cause.Defect, f cause.Facts) cause.Defect {
 	var all []alias
+	if former := f.FormerName(); former != "" {
+		all = append(all, alias{withNeeds, former})
+	}
 	for upTo := withNeeds; upTo > namesOnly || upTo == namesOnly && !ofApplication(f); upTo-- {
 		later := append(slices.Clone(all), alias{name: seed.Name})
 		for _, r := range renamings[upTo] {

@@ -1,9 +1,9 @@
 // Package cause explains a violation by facts from the ledger, and names the defect that they show.
 //
-// [Data.Explain] works in two steps. A finder for the kind of violation lists what the ledger has recorded about it, as
-// typed [Clause] values. Then the first row of the table in names.go whose condition holds for those clauses gives the
-// name. No row is a default: facts that fit none are reported without a name. Reports only word the clauses, and
-// package verify checks each against the evidence.
+// [Data.Explain] works in three steps. A finder for the kind of violation lists what the ledger has recorded about it,
+// as typed [Clause] values. Then the first row of the table in names.go whose condition holds for those clauses gives
+// the name. No row is a default: facts that fit none are reported without a name. Last, further facts can tell which
+// [Flaw] is behind the name. Reports only word the clauses, and package verify checks each against the evidence.
 package cause
 
 import (
@@ -43,6 +43,9 @@ type Cause struct {
 	Clauses []Clause
 	// Kind is the row whose condition the clauses satisfy; nil if there is none.
 	Kind *Kind
+	// Flaw is the bug; nil if the facts show none. FlawClauses tell it from the others that can have the name of Kind.
+	Flaw        *Flaw
+	FlawClauses []Clause
 	// Source is the line of the lock to look at first.
 	Source    evidence.Frame
 	Signature string
@@ -56,12 +59,26 @@ type Cause struct {
 	// shape and clockSuspected are for the rerun without clock faults.
 	shape          string
 	clockSuspected bool
+	// formerName is the name that would have blamed the rival; "" if there is none.
+	formerName string
+	decisive   []*ledger.Entry // see diagnosis
+}
+
+// Headline says what the flaw is, in the words of the run's subject; "" if there is none.
+func (c Cause) Headline() string {
+	switch {
+	case c.Flaw == nil:
+		return ""
+	case c.Kind != nil && c.Flaw == c.Kind.flaw:
+		return c.Kind.About
+	}
+	return c.Flaw.Headline
 }
 
 // Entries lists the requests and server events that the cause cites.
 func (c Cause) Entries() []*ledger.Entry {
 	entries := slices.Clone(c.shown)
-	for _, x := range c.Clauses {
+	for _, x := range slices.Concat(c.Clauses, c.FlawClauses) {
 		if entries = append(entries, x.Request, x.Other); x.Value != nil {
 			entries = append(entries, x.Value.By)
 		}
@@ -71,7 +88,7 @@ func (c Cause) Entries() []*ledger.Entry {
 
 // Events lists the calls and faults that the cause cites.
 func (c Cause) Events() (events []*history.Event) {
-	for _, x := range c.Clauses {
+	for _, x := range slices.Concat(c.Clauses, c.FlawClauses) {
 		if x.Event != nil {
 			events = append(events, x.Event)
 		}
@@ -103,7 +120,8 @@ type finder func() []Clause
 func (d *Data) Explain(v checker.Violation) Cause {
 	a := &analysis{Data: d, v: v, at: StateTime(v)}
 	c := Cause{Clauses: a.find()}
-	if c.Clauses == nil && d.header.Opaque {
+	isFallback := c.Clauses == nil && d.header.Opaque
+	if isFallback {
 		c.Clauses = d.subject.fallback(a)
 	}
 	if c.shape, c.clockSuspected = shapeOf(c.Clauses), a.clock != nil; c.clockSuspected && d.needsClocks(c.shape) {
@@ -116,6 +134,11 @@ func (d *Data) Explain(v checker.Violation) Cause {
 		}
 	}
 	c.Source = cmp.Or(blockingLine(c.Clauses), c.Source)
+	c.Grants = a.grants
+	d.diagnose(v, &c)
+	if isFallback && c.Kind == nil && c.Flaw != nil {
+		c.Clauses = nil // the last replies say nothing beside a flaw
+	}
 	c.Kind, c.Exact = d.subject.worded(c.Kind), a.exactSignature(c, blamed)
 	if c.Kind != nil && c.Kind.Name == "overlap/unlocked/refused" && blamed.Request.OnlyReads() {
 		c.Kind.About = "the work runs without the lock, after a read that found another's" // a read is never refused
@@ -125,7 +148,6 @@ func (d *Data) Explain(v checker.Violation) Cause {
 	if race := ThreadRace(d.History, c.Clauses); race != nil && Abort(d.History) == nil {
 		c.Source = race.Source
 	}
-	c.Grants = a.grants
 	for _, g := range a.grants {
 		for _, w := range g.Writes {
 			c.shown = append(c.shown, w.By, w.Writer)

@@ -16,7 +16,7 @@ import (
 type Defect struct {
 	// Name is "violation/cause/detail". It has no lines or functions, so moving code does not change it.
 	Name string
-	// About says in one line what the name means.
+	// About is the headline of its flaw.
 	About string
 	// Source is the line of the lock to look at first; zero if none is known.
 	Source evidence.Frame `json:",omitzero"`
@@ -42,9 +42,9 @@ func (d Defect) Site() string {
 
 // Defect names the cause of a violation. Facts that fit no name are grouped by the kind of violation.
 func (c Cause) Defect(p checker.Property, v checker.Violation) Defect {
-	name, about := unknown, string(p)+" is violated"
+	name, about := unknown, cmp.Or(c.Headline(), string(p)+" is violated")
 	if c.Kind != nil {
-		name, about = c.Kind.Name, c.Kind.About
+		name = c.Kind.Name
 	}
 	return Defect{Name: Violated{p, v}.NameFor(name), About: about, Source: c.Source}.signed(c.Exact, c.Signature)
 }

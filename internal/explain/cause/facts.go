@@ -16,10 +16,24 @@ type Facts struct {
 	Clauses []Clause
 	// ClockSuspected says that a clock fault was large enough to explain the clauses, whether or not they need it.
 	ClockSuspected bool
+
+	cause Cause
 }
 
 // Facts joins a violation and its cause.
-func (d *Data) Facts(v Violated, c Cause) Facts { return Facts{d, v, c.Clauses, c.clockSuspected} }
+func (d *Data) Facts(v Violated, c Cause) Facts { return Facts{d, v, c.Clauses, c.clockSuspected, c} }
+
+// FormerName is the name that the facts got while it still blamed the rival; "" if they have kept theirs.
+func (f Facts) FormerName() string { return f.cause.formerName }
+
+// FlawBeyond returns the flaw if the violation has a name, and the flaw is not that name's own; otherwise nil.
+func (f Facts) FlawBeyond(name string) *Flaw {
+	c := f.cause
+	if c.Flaw == nil || c.Kind != nil && c.Flaw == c.Kind.flaw || c.Defect(f.Property, f.Violation).Name != name {
+		return nil
+	}
+	return c.Flaw
+}
 
 // Find returns the first clause with a fact, and with one of the roles if any are given. It is nil if there is none.
 func (f Facts) Find(fact Fact, roles ...ledger.Role) *Clause {

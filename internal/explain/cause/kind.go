@@ -18,13 +18,14 @@ type Kind struct {
 	About string
 
 	conditions []condition // one of them must hold
+	flaw       *Flaw
 }
 
 // Table lists the kinds in the order in which they are tried.
 func Table() []*Kind { return slices.Clone(table) }
 
 func row(name, about string, needs ...need) *Kind {
-	return &Kind{Name: name, About: about, conditions: []condition{needs}}
+	return &Kind{Name: name, About: about, conditions: []condition{needs}, flaw: &Flaw{Headline: about, Name: name}}
 }
 
 // leaseRow is a kind that may end a hold early without letting a rival in.

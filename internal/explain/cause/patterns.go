@@ -29,7 +29,9 @@ var patterns = map[string][]condition{
 	"R37": {{has(NeedsClock), has(Stayed)}},
 }
 
-// Shows reports whether the facts of the cause confirm the bug pattern with a code.
+// Shows reports whether the facts of the cause confirm the bug pattern with a code. A rival's rightful acquire confirms
+// none.
 func (c Cause) Shows(code string) bool {
-	return slices.ContainsFunc(patterns[code], func(x condition) bool { return x.holds(nil, c.Clauses) })
+	return c.formerName == "" &&
+		slices.ContainsFunc(patterns[code], func(x condition) bool { return x.holds(nil, c.Clauses) })
 }

@@ -25,6 +25,8 @@ type Log struct {
 	Disconnects map[string][]time.Duration `json:",omitempty"`
 	// Failovers are the promotions of Redis replicas, in order.
 	Failovers []Failover `json:",omitempty"`
+	// DataLosses are the times at which a server restarted empty, was rolled back, or gave way to a Redis replica.
+	DataLosses []time.Duration `json:",omitempty"`
 	// LockKeys are those of the history as the entries name them, if that differs, as for a binary key.
 	LockKeys []string `json:",omitempty"`
 	// Qualified has the name with its database, such as "db1:job", of each key that the entries name otherwise.

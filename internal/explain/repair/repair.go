@@ -85,6 +85,16 @@ const NoFix = "No known fix fits; the counterexample has the facts."
 
 // Fix says what to change in a program that has a defect or a warning. It is "" if there is no such name.
 func (p Program) Fix(name string) string {
+	if p.facts == nil {
+		return p.fixOfName(name)
+	}
+	if flaw := p.facts.FlawBeyond(name); flaw != nil {
+		return cmp.Or(p.ownFix, p.spell(flaw.Fix), p.fixOfName(flaw.Name))
+	}
+	return p.fixOfName(name)
+}
+
+func (p Program) fixOfName(name string) string {
 	r, text := Of(name), ""
 	if r == nil {
 		return ""

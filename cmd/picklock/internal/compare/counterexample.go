@@ -7,11 +7,11 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
-	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/anomaly"
 	"github.com/picklock-dev/picklock/internal/base/impact"
-	"github.com/picklock-dev/picklock/internal/explain/diagnosis"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/chart"
@@ -23,7 +23,7 @@ import (
 // counterexample is a bad run that has been explained. Only some are saved.
 type counterexample struct {
 	result result
-	flaw   diagnosis.Flaw
+	flaw   flawKey
 	line   string // of the lock, as "lock.go:45"; "" if none is to blame
 	// overlap is the second verdict on the overlap that it has or follows from; "" if there is none.
 	overlap checker.Result
@@ -79,10 +79,17 @@ func reproductionOf(setup runner.Setup, traced *tracedRun, r result, w witness) 
 	}
 	// A caller that gives up is part of the workload.
 	isFault := func(i impact.Impact) bool { return i.Effect != impact.Cancels }
+	resent, _ := traced.data.Resent(x.cause)
 	c := counterexample{
-		result: r, flaw: x.Flaw, line: story.Source(x.Source).String(), overlap: x.overlap, name: w.fullName(), seed: w.seed,
-		faultless: !impact.In(traced.outcome.Timeline.History).Has(isFault), resent: x.Resent != "",
+		result: r, flaw: flawKey{Flaw: x.cause.Flaw}, overlap: x.overlap, name: w.fullName(), seed: w.seed,
+		faultless: !impact.In(traced.outcome.Timeline.History).Has(isFault), resent: resent != nil,
 		late: w.Overslept && !w.punctual, workload: w.workload,
+	}
+	if flaw := x.cause.Flaw; flaw != nil && flaw.Culprit == cause.LineOfLock {
+		c.line = story.Source(x.cause.Source).String()
+	}
+	if r == resultFailed && x.cause.Flaw != nil {
+		c.flaw.function = ledger.FunctionName(x.cause.Source)
 	}
 	if stale := traced.report.Find(anomaly.StaleWrite); stale != nil && r == resultOverlap {
 		behind := traced.report.OverlapBehind(*stale)
@@ -106,8 +113,7 @@ func (p *reproduction) save(c *cell, in *staging) (saved counterexample, err err
 		p.traced.addStory(&run, p.result, x, p.timingNotes()...)
 		saved.summary = run.Story.Headline
 	}
-	if p.result == resultOverlap && x.agreesWithChecker() && run.Story.Mechanism != "" &&
-		x.reported.Finding.Mechanism.Ref == mechanism.LoserEnters.Ref {
+	if p.result == resultOverlap && x.cause.Flaw == cause.GetSetRace {
 		saved.race, err = sequenceDiagram(&run)
 		if err != nil {
 			return saved, cli.Internal(err)
@@ -146,7 +152,7 @@ func (p *reproduction) timingNotes() []story.Section {
 func (r *tracedRun) addStory(run *reports.Run, shown result, x explanation, notes ...story.Section) {
 	run.Story, run.Result = new(r.story(x)), r.phrase(shown)
 	run.Story.Sections = append(run.Story.Sections, notes...)
-	if !x.agreesWithChecker() {
+	if !x.isViolation {
 		run.Defect, run.Fix = "", ""
 	}
 	r.addToRun(run)

@@ -9,18 +9,28 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
-	"github.com/picklock-dev/picklock/internal/explain/diagnosis"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
 )
 
 // flaw is a bug that some of a lock's counterexamples share. A lock can have more flaws than they show.
 type flaw struct {
-	diagnosis.Flaw
+	flawKey
 
 	lines     []string
 	sightings []sighting
 	// locks are those that showed it. Only a server's flaw has several.
 	locks []string
 }
+
+// flawKey is equal for the counterexamples that one repair removes.
+type flawKey struct {
+	*cause.Flaw
+
+	// function is where the lock's code failed, since two failures in different functions need two repairs.
+	function string
+}
+
+func (f *flaw) ofServer() bool { return f.Culprit == cause.Server }
 
 // sighting is a flaw under one fault.
 type sighting struct {
@@ -31,14 +41,15 @@ type sighting struct {
 	shown counterexample
 }
 
-const (
-	unnamedCause     = "the cause has no name; the counterexample has the facts"
-	noCounterexample = "the cause is unknown, since the run was not repeated"
+// These stand in for a flaw that is not known.
+var (
+	unnamedCause     = &cause.Flaw{Headline: "the cause has no name; the counterexample has the facts"}
+	noCounterexample = &cause.Flaw{Headline: "the cause is unknown, since the run was not repeated"}
 )
 
 // ownFlaws are those that the lock of a row is to blame for.
 func (t *table) ownFlaws(r row) []*flaw {
-	return slices.DeleteFunc(t.flaws(r), func(f *flaw) bool { return f.OfServer })
+	return slices.DeleteFunc(t.flaws(r), (*flaw).ofServer)
 }
 
 // flaws groups the counterexamples of some rows. The flaws that need no fault come first, then the worst, and then
@@ -47,9 +58,9 @@ func (t *table) flaws(rows ...row) (all []*flaw) {
 	for k, col := range t.columns {
 		for _, r := range rows {
 			for _, seen := range r.cells[k].flawedRuns() {
-				i := slices.IndexFunc(all, func(f *flaw) bool { return f.Flaw == seen.flaw })
+				i := slices.IndexFunc(all, func(f *flaw) bool { return f.flawKey == seen.flaw })
 				if i < 0 {
-					i, all = len(all), append(all, &flaw{Flaw: seen.flaw})
+					i, all = len(all), append(all, &flaw{flawKey: seen.flaw})
 				}
 				all[i].add(r.lock, cmp.Or(seen.workload, col.phrase()), seen)
 			}
@@ -64,21 +75,21 @@ func (t *table) flaws(rows ...row) (all []*flaw) {
 	return all
 }
 
-// flawedRuns has a headline for each counterexample, and a stand-in for each result without one. It takes a nil cell.
+// flawedRuns has a flaw for each counterexample, and a stand-in for each result without one. It takes a nil cell.
 func (c *cell) flawedRuns() (all []counterexample) {
 	if c == nil {
 		return nil
 	}
 	for _, seen := range c.counterexamples() {
-		if seen.result != resultFailed || seen.flaw.Headline != "" { // a command that is not simulated is no flaw
-			seen.flaw.Headline = cmp.Or(seen.flaw.Headline, unnamedCause)
+		if seen.result != resultFailed || seen.flaw.Flaw != nil { // a command that is not simulated is no flaw
+			seen.flaw.Flaw = cmp.Or(seen.flaw.Flaw, unnamedCause)
 			all = append(all, seen)
 		}
 	}
 	for _, r := range anomalyResults {
 		if c.bad[r] > 0 && !slices.ContainsFunc(all, func(seen counterexample) bool { return seen.result == r }) {
 			w := c.witnesses[r][0]
-			unknown := diagnosis.Flaw{Headline: noCounterexample}
+			unknown := flawKey{Flaw: noCounterexample}
 			all = append(all, counterexample{result: r, flaw: unknown, name: w.fullName(), seed: w.seed})
 		}
 	}
@@ -136,7 +147,11 @@ func (s sighting) String() string {
 
 func (f *flaw) headline() string {
 	first, size := utf8.DecodeRuneInString(f.Headline)
-	return string(unicode.ToUpper(first)) + f.Headline[size:]
+	text := string(unicode.ToUpper(first)) + f.Headline[size:]
+	if f.function != "" {
+		text += " in " + f.function
+	}
+	return text
 }
 
 // sentence is the headline with the lines to look at.

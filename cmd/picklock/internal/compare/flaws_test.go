@@ -10,7 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/internal/dev/long"
-	"github.com/picklock-dev/picklock/internal/explain/diagnosis"
+	"github.com/picklock-dev/picklock/internal/dev/verify"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/trial"
 )
 
@@ -23,7 +24,7 @@ func quietCommand(ctx context.Context) *cobra.Command {
 }
 
 // flawsOf makes one row with its counterexamples, and requires one for each flaw.
-func flawsOf(t *testing.T, lock string, seeds int, columns ...string) (own []diagnosis.Flaw, faultless int) {
+func flawsOf(t *testing.T, lock string, seeds int, columns ...string) (own []*cause.Flaw, faultless int) {
 	t.Helper()
 	table := planned(t, seeds, []string{lock}, columns...)
 	if err := new(command).fill(quietCommand(t.Context()), table, &staging{folder: t.TempDir()}); err != nil {
@@ -31,7 +32,7 @@ func flawsOf(t *testing.T, lock string, seeds int, columns ...string) (own []dia
 	}
 	for _, f := range table.flaws(table.rows[0]) {
 		isSaved := slices.ContainsFunc(f.sightings, func(s sighting) bool { return s.shown.place != "" })
-		if !isSaved || f.Headline == unnamedCause {
+		if !isSaved || f.Flaw == unnamedCause {
 			t.Errorf("%s: %q lacks a name or a counterexample", lock, f.Headline)
 		}
 	}
@@ -44,11 +45,9 @@ func flawsOf(t *testing.T, lock string, seeds int, columns ...string) (own []dia
 	return own, faultless
 }
 
-var getSetRace = diagnosis.Flaw{Headline: "the GETSET of a race's loser replaces the winner's value"}
-
 func TestOneFlawDoesNotHideAnother(t *testing.T) {
 	long.ForChange(t)
-	want := []diagnosis.Flaw{diagnosis.TimeoutEnters, diagnosis.CancelEnters, diagnosis.AbandonedData}
+	want := []*cause.Flaw{cause.TimeoutEnters, cause.CancelEnters, cause.AbandonedData}
 	if got, faultless := flawsOf(t, "zk/fair", 1, "timeout"); !slices.Equal(got, want) || faultless != len(want) {
 		t.Errorf("%v, of which %d need no fault", got, faultless)
 	}
@@ -65,26 +64,26 @@ func TestControlGivesAFlaw(t *testing.T) {
 
 func TestFlawsOfBuiltInLocks(t *testing.T) {
 	long.ForRelease(t)
-	known := map[string][2][]diagnosis.Flaw{
+	known := map[string][2][]*cause.Flaw{
 		"redis/getset": {
-			{getSetRace, diagnosis.OutlivesLease, diagnosis.ReentryRestarts},
-			{diagnosis.OldTimestamp, diagnosis.ForeignRelease},
+			{cause.GetSetRace, cause.OutlivesLease, cause.ReentryRestarts},
+			{cause.StaleTimestamp, cause.ForeignRelease},
 		},
 		"zk/fair": {
 			{
-				diagnosis.TimeoutEnters, diagnosis.CancelEnters, diagnosis.ThreadEnters, diagnosis.LostWakeUp,
-				diagnosis.AbandonedData,
+				cause.TimeoutEnters, cause.CancelEnters, cause.ThreadEnters, cause.LostWakeUp,
+				cause.AbandonedData,
 			},
 			{
-				diagnosis.ErrorEnters, diagnosis.DisconnectEnters, diagnosis.OwnNodeUnchecked, diagnosis.PredecessorEnters,
-				diagnosis.OutlivesSession, diagnosis.OrphanedData, diagnosis.FailedRelease,
+				cause.ErrorEnters, cause.DisconnectEnters, cause.OwnNodeUnchecked, cause.PredecessorEnters,
+				cause.OutlivesSession, cause.OrphanedData, cause.UnmadeRelease,
 			},
 		},
-		"redis/locker:replicas=2": {nil, {diagnosis.AwaitsReplica}},
-		"redis/redlock":           {nil, {diagnosis.NoTokens}},
+		"redis/locker:replicas=2": {nil, {cause.AwaitsReplica}},
+		"redis/redlock":           {nil, {cause.NoTokens}},
 	}
-	same := func(a, b []diagnosis.Flaw) bool {
-		return len(a) == len(b) && !slices.ContainsFunc(a, func(f diagnosis.Flaw) bool { return !slices.Contains(b, f) })
+	same := func(a, b []*cause.Flaw) bool {
+		return len(a) == len(b) && !slices.ContainsFunc(a, func(f *cause.Flaw) bool { return !slices.Contains(b, f) })
 	}
 	for _, r := range builtInRows {
 		lock := r.lock().String()
@@ -112,6 +111,10 @@ func reproduced(t *testing.T, lock, name string, r result) *reproduction {
 	if err != nil {
 		t.Fatalf("%s in %s: %v", lock, name, err)
 	}
+	why, data := p.explanation.cause, p.traced.data
+	if err := verify.Cause(p.traced.outcome.Timeline.Unexcused(), data.Log, why.FlawClauses); err != nil {
+		t.Errorf("%s in %s: %v", lock, name, err)
+	}
 	return p
 }
 
@@ -119,41 +122,41 @@ func TestFlawOfAnOverlap(t *testing.T) {
 	long.ForChange(t)
 	for _, test := range []struct {
 		lock, name string
-		want       diagnosis.Flaw
+		want       *cause.Flaw
 	}{
-		{"redis/getset", "pause/after/first/acquire-2", getSetRace},
-		{"redis/getset", "pause/write/successor", diagnosis.OutlivesLease},
-		{"redis/getset", "pause/after/waiter/acquire-1", diagnosis.OldTimestamp},
-		{"redis/getset", "reentry/after-lease", diagnosis.ReentryRestarts},
-		{"redis/getset", "server-clock/forward/successor/acquire-2", diagnosis.OldTimestamp}, // read before the step
-		{"redis/setnx-px", "server-clock/forward/first/acquire-2", diagnosis.ServerClockSteps},
-		{"redis/getset", "failover/lagging/successor/work", diagnosis.ReplicaLacksHold},
-		{"redis/getset-classic", "lost-request/silent/first/release-1", diagnosis.ForeignRelease}, // after a harmless race
-		{"redis/getset-classic", "client-skew/back/waiter/wait", diagnosis.SkewedClock},
-		{"redis/getset-repaired!no-validity-check", "pause/after/first/acquire-2", diagnosis.DeadlineOutlastsLease},
-		{"redis/locker", "data-loss/old-clients/first/release-2", diagnosis.ServerLosesHold}, // after a handoff
-		{"redis/locker", "failover/split/worker/work", diagnosis.ReplicaLacksHold},
-		{"zk/fair", "reentry/mixed", diagnosis.ThreadEnters},
-		{"zk/fair", "lost-reply/reset/waiter/acquire-4", diagnosis.ErrorEnters},
-		{"zk/fair", "lost-reply/reset/first/release-1", diagnosis.OwnNodeUnchecked},
-		{"zk/fair", "pause/after/long-waiter/wait", diagnosis.PredecessorEnters},
-		{"zk/fair", "partition/reset/waiter/wait", diagnosis.DisconnectEnters},
-		{"zk/fair", "pause/after/successor/work", diagnosis.OutlivesSession},
-		{"zk/fair", "session-expiry/distant/waiter/work", diagnosis.ServerEndsSession},
-		{"zk/fair-repaired!own-node-unverified", "lost-reply/reset/first/release-1", diagnosis.OwnNodeUnchecked},
-		{"zk/fair-repaired!error-enters", "timeout/queued/acquire-4", diagnosis.CancelEnters},
-		{"zk/fair-repaired!error-enters", "partition/reset/first/acquire-4", diagnosis.ErrorEnters},
-		{"zk/fair-repaired!no-deadline", "pause/after/first/work", diagnosis.LateDeadline},
+		{"redis/getset", "pause/after/first/acquire-2", cause.GetSetRace},
+		{"redis/getset", "pause/write/successor", cause.OutlivesLease},
+		{"redis/getset", "pause/after/waiter/acquire-1", cause.StaleTimestamp},
+		{"redis/getset", "reentry/after-lease", cause.ReentryRestarts},
+		{"redis/getset", "server-clock/forward/successor/acquire-2", cause.StaleTimestamp}, // read before the step
+		{"redis/setnx-px", "server-clock/forward/first/acquire-2", cause.ServerClockSteps},
+		{"redis/getset", "failover/lagging/successor/work", cause.ReplicaLacksHold},
+		{"redis/getset-classic", "lost-request/silent/first/release-1", cause.ForeignRelease}, // after a harmless race
+		{"redis/getset-classic", "client-skew/back/waiter/wait", cause.SkewedClock},
+		{"redis/getset-repaired!no-validity-check", "pause/after/first/acquire-2", cause.DeadlineOutlastsLease},
+		{"redis/locker", "data-loss/old-clients/first/release-2", cause.ServerLosesHold}, // after a handoff
+		{"redis/locker", "failover/split/worker/work", cause.ReplicaLacksHold},
+		{"zk/fair", "reentry/mixed", cause.ThreadEnters},
+		{"zk/fair", "lost-reply/reset/waiter/acquire-4", cause.ErrorEnters},
+		{"zk/fair", "lost-reply/reset/first/release-1", cause.OwnNodeUnchecked},
+		{"zk/fair", "pause/after/long-waiter/wait", cause.PredecessorEnters},
+		{"zk/fair", "partition/reset/waiter/wait", cause.DisconnectEnters},
+		{"zk/fair", "pause/after/successor/work", cause.OutlivesSession},
+		{"zk/fair", "session-expiry/distant/waiter/work", cause.ServerEndsSession},
+		{"zk/fair-repaired!own-node-unverified", "lost-reply/reset/first/release-1", cause.OwnNodeUnchecked},
+		{"zk/fair-repaired!error-enters", "timeout/queued/acquire-4", cause.CancelEnters},
+		{"zk/fair-repaired!error-enters", "partition/reset/first/acquire-4", cause.ErrorEnters},
+		{"zk/fair-repaired!no-deadline", "pause/after/first/work", cause.LateDeadline},
 	} {
 		p := reproduced(t, test.lock, test.name, resultOverlap)
-		if p.flaw != test.want {
-			t.Errorf("%s in %s: %q, want %q", test.lock, test.name, p.flaw.Headline, test.want.Headline)
+		if p.flaw.Flaw != test.want {
+			t.Errorf("%s in %s: %q, want %q", test.lock, test.name, p.explanation.cause.Headline(), test.want.Headline)
 		}
 		shown, overlap := p.traced.story(p.explanation).Violation, p.traced.overlap()
 		if shown.From != overlap.From || shown.To != overlap.To || len(overlap.Events) != 2 {
 			t.Errorf("%s in %s: the story has %+v, and the verdict %+v", test.lock, test.name, shown, overlap)
 		}
-		for _, e := range p.traced.recording.Data.Explain(shown).Entries() {
+		for _, e := range p.traced.data.Explain(shown).Entries() {
 			if e.Sent > overlap.From {
 				t.Errorf("%s in %s: the cause cites %v after the overlap", test.lock, test.name, e.Args)
 			}
@@ -165,17 +168,17 @@ func TestFlawOfAStuckLock(t *testing.T) {
 	long.ForChange(t)
 	for _, test := range []struct {
 		lock, name string
-		want       diagnosis.Flaw
+		want       *cause.Flaw
 	}{
-		{"zk/fair", "pause/after/waiter/acquire-4", diagnosis.LostWakeUp}, // its session has expired too
-		{"zk/fair", "server-outage/restart/waiter/acquire-2", diagnosis.OrphanedData},
-		{"zk/fair", "timeout/queued/acquire-2", diagnosis.AbandonedData},
-		{"zk/fair", "lost-request/silent/worker/release-1", diagnosis.FailedRelease},
-		{"zk/fair-repaired", "data-loss/old-clients/worker/acquire-1", diagnosis.ServerLosesSession},
-		{"zk/go-zookeeper", "session-expiry/early/first/work", diagnosis.WedgedHandle},
+		{"zk/fair", "pause/after/waiter/acquire-4", cause.LostWakeUp}, // its session has expired too
+		{"zk/fair", "server-outage/restart/waiter/acquire-2", cause.OrphanedData},
+		{"zk/fair", "timeout/queued/acquire-2", cause.AbandonedData},
+		{"zk/fair", "lost-request/silent/worker/release-1", cause.UnmadeRelease},
+		{"zk/fair-repaired", "data-loss/old-clients/worker/acquire-1", cause.ServerLosesSession},
+		{"zk/go-zookeeper", "session-expiry/early/first/work", cause.WedgedHandle},
 	} {
-		if p := reproduced(t, test.lock, test.name, resultStuck); p.flaw != test.want {
-			t.Errorf("%s in %s: %q, want %q", test.lock, test.name, p.flaw.Headline, test.want.Headline)
+		if p := reproduced(t, test.lock, test.name, resultStuck); p.flaw.Flaw != test.want {
+			t.Errorf("%s in %s: %q, want %q", test.lock, test.name, p.explanation.cause.Headline(), test.want.Headline)
 		}
 	}
 }
@@ -190,14 +193,14 @@ func TestResentCommand(t *testing.T) {
 
 func TestNoGrantIsBlamedOnTheDirectory(t *testing.T) {
 	p := reproduced(t, "zk/fair", "server-outage/frozen/first/acquire-1", resultOverlap)
-	if p.flaw != diagnosis.ErrorEnters || p.line != "" {
-		t.Errorf("%q at %s", p.flaw.Headline, p.line)
+	if p.flaw.Flaw != cause.ErrorEnters || p.line != "" {
+		t.Errorf("%q at %s", p.explanation.cause.Headline(), p.line)
 	}
 }
 
 // A CI check would repeat this run with punctual waiters, since calls fail in it.
 func TestOverlapOfLateWaitersRepeats(t *testing.T) {
-	if p := reproduced(t, "redis/getset-repaired!loser-writes", "none/mixed", resultOverlap); p.flaw.Headline == "" {
+	if p := reproduced(t, "redis/getset-repaired!loser-writes", "none/mixed", resultOverlap); p.flaw.Flaw == nil {
 		t.Error("it has no flaw")
 	}
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/anomaly"
-	"github.com/picklock-dev/picklock/internal/explain/diagnosis"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/scenarios"
 )
@@ -67,7 +67,7 @@ const everyKind = "ok ? OWS F O*WS OWS OWS OWS OWS OW OW OW OWR OWSR OWS -"
 
 func TestRowInWords(t *testing.T) {
 	table := sample([2]string{"mine", "ok ? O*W OW S O* R -"})
-	race, expiry := diagnosis.Flaw{Headline: "a race"}, diagnosis.Flaw{Headline: "an expiry"}
+	race, expiry := flawKey{Flaw: &cause.Flaw{Headline: "a race"}}, flawKey{Flaw: &cause.Flaw{Headline: "an expiry"}}
 	save := func(column int, r result, c counterexample) {
 		c.result, c.place = r, "saved"
 		table.rows[0].cells[column].saved[r] = c
@@ -77,7 +77,7 @@ func TestRowInWords(t *testing.T) {
 	save(3, resultOverlap, counterexample{flaw: expiry, overlap: checker.Holds, faultless: true})
 	save(3, resultStale, counterexample{flaw: race, line: "lock.go:9", overlap: checker.Holds})
 	save(4, resultStuck, counterexample{})
-	save(5, resultOverlap, counterexample{flaw: diagnosis.ServerLosesHold, overlap: checker.Violated})
+	save(5, resultOverlap, counterexample{flaw: flawKey{Flaw: cause.ServerLosesHold}, overlap: checker.Violated})
 	table.rows[0].cells[5].further = []counterexample{
 		{result: resultOverlap, flaw: race, overlap: checker.Violated, resent: true},
 	}
@@ -161,7 +161,7 @@ func TestServerIsToldOnce(t *testing.T) {
 	table := sample([2]string{"a", "ok O"}, [2]string{"b", "O O"}, [2]string{"c", "ok ok"})
 	for _, c := range table.applicable() {
 		if c.broken() {
-			c.saved[resultOverlap] = counterexample{result: resultOverlap, flaw: diagnosis.ServerLosesHold}
+			c.saved[resultOverlap] = counterexample{result: resultOverlap, flaw: flawKey{Flaw: cause.ServerLosesHold}}
 		}
 	}
 	servers := table.servers()

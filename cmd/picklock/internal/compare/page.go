@@ -187,7 +187,7 @@ func pageFlaws(flaws []*flaw) (all []pageFlaw) {
 			Headline: visible.Line(f.headline()), Lines: visible.Line(strings.Join(f.lines, ", ")),
 			NeedsNoFault: f.needsNoFault(),
 		}
-		if f.OfServer {
+		if f.ofServer() {
 			shown.Locks = visible.Line(strings.Join(f.locks, ", "))
 		}
 		for _, e := range f.effects() {

@@ -19,7 +19,7 @@ type server struct {
 func (t *table) servers() (all []server) {
 	for _, kind := range [][2]string{{scenarios.RedisMachine, "Redis"}, {scenarios.ZooKeeperMachine, "ZooKeeper"}} {
 		rows := slices.DeleteFunc(slices.Clone(t.rows), func(r row) bool { return r.lock.entry.Backend != kind[0] })
-		flaws := slices.DeleteFunc(t.flaws(rows...), func(f *flaw) bool { return !f.OfServer })
+		flaws := slices.DeleteFunc(t.flaws(rows...), func(f *flaw) bool { return !f.ofServer() })
 		if len(flaws) > 0 {
 			all = append(all, server{kind[1], rows, flaws})
 		}

@@ -3,20 +3,14 @@ package compare
 import (
 	"cmp"
 	"fmt"
-	"slices"
-	"strings"
-	"time"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/anomaly"
-	"github.com/picklock-dev/picklock/internal/base/impact"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
-	"github.com/picklock-dev/picklock/internal/explain/diagnosis"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -24,16 +18,13 @@ import (
 
 // explanation is why one run had an anomaly. It is much cheaper than the story that is made of it.
 type explanation struct {
-	diagnosis.Diagnosis
-
+	cause   cause.Cause
 	anomaly anomaly.Anomaly
 	// overlap is the second verdict on the overlap that the anomaly is, or follows from; otherwise "".
 	overlap checker.Result
 	// shown is the anomaly as a violation, and reported is the checker's own for it, if isViolation.
 	shown, reported runner.Choice
 	isViolation     bool
-	// defect is the headline that a CI check gives to the cause.
-	defect string
 	// behind explains the overlap from which a stale or refused write follows.
 	behind *explanation
 }
@@ -42,28 +33,14 @@ type explanation struct {
 type tracedRun struct {
 	verdicts
 
-	outcome   *runner.Outcome
-	recording diagnosis.Recording
+	outcome *runner.Outcome
+	data    *cause.Data
 }
 
 func newTracedRun(outcome *runner.Outcome, report anomaly.Report) *tracedRun {
 	whole := outcome.Timeline.Unexcused()
 	data := cause.Join(whole, whole.Header.Lock, cmp.Or(outcome.Evidence, &evidence.Log{}))
-	recording := diagnosis.Recording{Data: data, DataLosses: dataLosses(data, outcome.Plan)}
-	return &tracedRun{verdictsOf(&report), outcome, recording}
-}
-
-// dataLosses reads the plan, since the history does not say whether a restart kept the data.
-func dataLosses(data *cause.Data, plan faults.Plan) (times []time.Duration) {
-	for _, injected := range impact.In(data.History) {
-		isLoss := func(f faults.Fault) bool {
-			return (f.Empty || f.Kind == faults.RollBack) && f.String() == data.History.Events[injected.Position].Command
-		}
-		if injected.Kind == history.FaultFailOver && !data.Log.ZooKeeper || slices.ContainsFunc(plan, isLoss) {
-			times = append(times, injected.From)
-		}
-	}
-	return times
+	return &tracedRun{verdictsOf(&report), outcome, data}
 }
 
 // explainResult reports false if the run does not have the result.
@@ -90,52 +67,30 @@ func (r *tracedRun) explain(a anomaly.Anomaly) explanation {
 		x.shown = x.reported
 	}
 	x.shown.Finding = x.reported.Finding
-	switch a.Kind {
-	case anomaly.Overlap:
+	if a.Kind == anomaly.Overlap {
 		x.overlap = r.on(a)
-		r.diagnose(&x)
-	case anomaly.Stuck:
-		r.diagnose(&x)
-	case anomaly.StaleWrite, anomaly.Refused:
-		r.diagnoseWrite(&x)
+	}
+	x.cause = r.causeOf(x.shown)
+	if a.Kind != anomaly.StaleWrite && a.Kind != anomaly.Refused {
+		return x
+	}
+	if overlap := r.report.OverlapBehind(a); overlap != nil { // the write belongs to the flaw of that overlap
+		x.behind = new(r.explain(*overlap))
+		x.cause, x.overlap = x.behind.cause, x.behind.overlap
 	}
 	return x
-}
-
-// diagnoseWrite blames the flaw of an overlap for a write that merely follows from it.
-func (r *tracedRun) diagnoseWrite(x *explanation) {
-	events := x.anomaly.Events
-	ownGrant, otherGrant, other, own := events[0], events[2], events[3], events[4]
-	switch overlap := r.report.OverlapBehind(x.anomaly); {
-	case overlap != nil:
-		x.behind = new(r.explain(*overlap))
-		x.Diagnosis, x.overlap = x.behind.Diagnosis, x.behind.overlap
-	case x.anomaly.Kind == anomaly.Refused:
-		x.Diagnosis = r.recording.OfTokens(other.Token, own.Token, ownGrant.Time)
-	default:
-		x.Diagnosis = r.recording.OfTokens(own.Token, other.Token, otherGrant.Time)
-	}
 }
 
 func (r *tracedRun) explainViolation(choice runner.Choice) explanation {
-	x := explanation{shown: choice, reported: choice, isViolation: true}
-	r.diagnose(&x)
-	return x
+	return explanation{cause: r.causeOf(choice), shown: choice, reported: choice, isViolation: true}
 }
 
-func (r *tracedRun) diagnose(x *explanation) {
-	if r.outcome.Evidence == nil && x.shown.Property != checker.LockCode {
-		return
+func (r *tracedRun) causeOf(choice runner.Choice) cause.Cause {
+	if r.outcome.Evidence == nil && choice.Property != checker.LockCode {
+		return cause.Cause{}
 	}
-	found := r.recording.Data.Explain(x.shown.Violation)
-	x.Diagnosis = r.recording.Of(cause.Violated{Property: x.shown.Property, Violation: x.shown.Violation}, found)
-	if found.Kind != nil {
-		x.defect = found.Kind.About
-	}
+	return r.data.Explain(choice.Violation)
 }
-
-// agreesWithChecker reports whether the name and the fix of a CI check apply to the run.
-func (x *explanation) agreesWithChecker() bool { return x.isViolation && !x.Overrules }
 
 // story makes the counterexample.
 func (r *tracedRun) story(x explanation) story.Story {
@@ -146,27 +101,19 @@ func (r *tracedRun) story(x explanation) story.Story {
 		s.Title = fmt.Sprintf("%s: scenario %s, %s", resultOf(x.anomaly.Kind).name, h.Scenario,
 			visible.Line(h.Implementation))
 	}
-	if x.Overrules {
-		s.Mechanism = ""
-	}
-	switch clauses, isNamed := strings.CutPrefix(s.Conclusion, x.defect+": "); {
-	case x.behind != nil:
+	if x.behind != nil {
 		behind := r.story(*x.behind)
 		s.Conclusion = "the write follows from the overlap that began at " + quantity.Seconds(x.behind.anomaly.From)
 		if behind.Conclusion != "" {
 			s.Conclusion += ", in which " + behind.Conclusion
 		}
 		s.Source = behind.Source
-	case x.Facts != "":
-		s.Conclusion, s.Source = x.Headline+": "+x.Facts, story.Source(x.Source)
-	case x.Flaw == diagnosis.NoTokens:
-		s.Conclusion, s.Source = x.Headline, story.Source{}
-	case isNamed:
-		s.Conclusion = x.Headline + ": " + clauses
 	}
-	if x.Resent != "" {
+	if first, again := r.data.Resent(x.cause); first != nil {
 		s.Sections = append(s.Sections, story.Section{Title: "resent command", Lines: []string{
-			x.Resent + ".", "This run needs that. go-redis resends a command by default, and a plain Jedis does not.",
+			visible.Line(fmt.Sprintf("%s got no reply to the %s that it sent at %s, and sent it again at %s.", first.Client,
+				ledger.Verb(first.Args), quantity.Seconds(first.Sent), quantity.Seconds(again.Sent))),
+			"This run needs that. go-redis resends a command by default, and a plain Jedis does not.",
 		}})
 	}
 	if r.outcome.Oversleep.After > 0 {

@@ -1,4 +1,4 @@
-package diagnosis
+package cause
 
 import (
 	"slices"
@@ -8,7 +8,7 @@ import (
 
 // mismatchedReply finds an acquire on Redis that wrote nothing, on a connection that had delivered a reply which an
 // earlier call had given up on. The acquire succeeded with that reply, or before its own had come.
-func (o overlap) mismatchedReply() *Diagnosis {
+func (o overlap) mismatchedReply() *diagnosis {
 	for _, g := range o.explained.Grants {
 		a := o.acquireOf(g)
 		if o.Log.ZooKeeper || len(g.Writes) > 0 || a.last == nil || a.last.Failed(a.grant.Time) || a.isTimeUp() {
@@ -16,9 +16,8 @@ func (o overlap) mismatchedReply() *Diagnosis {
 		}
 		old := o.abandonedBefore(a.last)
 		if old != nil && old.Answered(a.grant.Time) && (old.Arrived == a.grant.Time || !a.last.Answered(a.grant.Time)) {
-			return found(MismatchedReply, "%s had given up on the %s that it sent at %s, whose reply arrived at %s; its "+
-				"acquire on that connection returned success at %s, and had written nothing", old.Client, old.Args[0],
-				old.Sent, old.Arrived, a.grant.Time).blaming(o.Source(a.last))
+			return a.entered(MismatchedReply, Clause{Fact: SameConnection, Request: a.last, Other: old}).
+				blaming(o.Source(a.last))
 		}
 	}
 	return nil
@@ -38,7 +37,7 @@ func (r *run) abandonedBefore(later *ledger.Entry) *ledger.Entry {
 }
 
 // deadConnection joins the ways in which a Redis client fails that does not connect again.
-func (r *run) deadConnection() *Diagnosis {
+func (r *run) deadConnection() *diagnosis {
 	waiter := r.Machine(r.Violation.Processes[0])
 	sent := ledger.Filter(r.Entries, func(e *ledger.Entry) bool {
 		return e.IsRequest() && e.Client == waiter && e.Sent >= r.Violation.From && e.Sent <= r.Violation.To
@@ -46,16 +45,11 @@ func (r *run) deadConnection() *Diagnosis {
 	if r.Log.ZooKeeper || slices.ContainsFunc(sent, func(e *ledger.Entry) bool { return e.Arrived != 0 }) {
 		return nil
 	}
-	var d *Diagnosis
 	switch last := ledger.Last(sent); {
 	case r.Log.DeadWrites[waiter] >= r.at:
-		d = found(DeadConnection, "a write of %s had failed, and it went on writing to that connection", waiter)
+		return found(DeadConnection, Clause{Fact: WroteInVain, Member: waiter, To: r.Log.DeadWrites[waiter]})
 	case last != nil && last.Sent >= r.at && r.abandonedBefore(last) != nil:
-		d = found(DeadConnection, "%s got no reply to its request at %s, and still used that connection at %s", waiter,
-			r.abandonedBefore(last).Sent, last.Sent)
-	default:
-		return nil
+		return found(DeadConnection, Clause{Fact: SameConnection, Request: last, Other: r.abandonedBefore(last)})
 	}
-	d.Overrules = false
-	return d
+	return nil
 }

@@ -1,4 +1,4 @@
-package diagnosis
+package cause
 
 import (
 	"cmp"
@@ -8,34 +8,33 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/impact"
-	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/tolerance"
-	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
 // expiredSession joins the ways in which a session expires under its holder, and tells them apart by what the lock had
 // given the holder.
-func (o overlap) expiredSession() *Diagnosis {
-	expired := o.Find(cause.SessionExpired)
+func (o overlap) expiredSession() *diagnosis {
+	expired := o.Find(SessionExpired)
 	if expired == nil || expired.Value == nil || o.breach.Holder == nil {
 		return nil
 	}
 	holder, end := o.breach.Holder, expired.Request
 	grant := o.Result(holder.Op)
-	d := found(OutlivesSession, "%s was deleted when its session expired at %s, and %s held the lock at %s",
-		expired.Value.Key, end.Time, grant.Node, o.at)
-	d.Overrules = false
+	early := o.earlyEnd(history.FaultExpireSession, grant.Node, o.breach.Own.By.Time, end.Time)
 	switch {
-	case o.earlyEnd(history.FaultExpireSession, grant.Node, o.breach.Own.By.Time, end.Time) != nil:
-		d.Flaw = ServerEndsSession
-	case grant.Deadline != 0:
-		d.Flaw, d.Source = LateDeadline, o.explained.Source
+	case early != nil && o.isLeaseOver(end.Time, o.at):
+		return nil // the holder has had a whole session's time to notice
+	case early != nil:
+		fault := o.LastFault(end.Time, func(i impact.Impact) bool { return i.Kind == history.FaultExpireSession })
+		return found(ServerEndsSession, Clause{Fact: Fault, Event: fault})
+	case grant.Deadline != 0 && !grant.Assumed:
+		return found(LateDeadline)
 	case grant.Notifies:
-		d.Flaw = LateSignal
+		return found(LateSessionSignal, o.about(NoDeadline, holder.Op))
 	}
-	return d
+	return found(OutlivesSession, o.about(NoDeadline, holder.Op))
 }
 
 // earlyEnd finds a fault in a period that has shortened the leases of a machine.
@@ -56,8 +55,14 @@ func (r *run) isLeaseOver(began, at time.Duration) bool {
 // passing is how a lease passed to a rival: by its TTL, or by the rival's acquire.
 type passing struct {
 	// write last gave the holder its lease. The lease ran from began, which is earlier if the client computed its end.
-	write                *ledger.Entry
-	began, ended, length time.Duration
+	write        *ledger.Entry
+	began, ended time.Duration
+}
+
+func (r *run) leaseRan(p *passing) Clause {
+	c := r.of(LeaseRan, p.write)
+	c.From, c.To = p.began, p.ended
+	return c
 }
 
 // leasePassing is nil if something else ended the hold, such as another client's release.
@@ -69,7 +74,7 @@ func (o overlap) leasePassing() *passing {
 	end := b.Change.By
 	if end.Kind == evidence.Expired {
 		set := b.Change.Previous.TTLSet
-		return &passing{set.By, set.By.Time, end.Time, set.Value.TTL}
+		return &passing{set.By, set.By.Time, end.Time}
 	}
 	if !end.IsRequest() || o.RoleOf(end) != ledger.Acquire {
 		return nil
@@ -80,7 +85,7 @@ func (o overlap) leasePassing() *passing {
 			own, write = v, v.By
 		}
 	}
-	p := &passing{write, write.Time, end.Time, o.History.Header.Lease}
+	p := &passing{write, write.Time, end.Time}
 	if b.Rival != nil && len(b.Rival.Writes) > 0 { // a third client's write may have come first, and done no harm
 		p.ended = max(p.ended, b.Rival.Writes[0].By.Time)
 	}
@@ -116,12 +121,12 @@ func (r *run) computedAt(v *ledger.Version) (instant time.Duration, found bool) 
 }
 
 // expiredLease finds a lease that had ended by the server's clock when the rival came.
-func (o overlap) expiredLease() *Diagnosis {
+func (o overlap) expiredLease() *diagnosis {
 	p := o.leasePassing()
 	if p == nil {
 		return nil
 	}
-	holder, lease := o.breach.Holder, o.History.Header.Lease
+	holder := o.breach.Holder
 	grant := o.Result(holder.Op)
 	if !o.isLeaseOver(p.began, p.ended) {
 		return cmp.Or(o.wrongServerClock(p), o.skewedClients())
@@ -129,39 +134,37 @@ func (o overlap) expiredLease() *Diagnosis {
 	isInformed := grant.Deadline != 0 || grant.Notifies
 	switch {
 	case !o.isLeaseOver(p.write.Time, p.ended) && (isInformed || !o.isLeaseOver(p.write.Time, holder.End)):
-		return found(OldTimestamp, "at %s %s stored a lease that ran from %s to %s, and a rival took it over at %s",
-			p.write.Time, grant.Node, p.began, p.began+lease, p.ended).blaming(o.Source(p.write))
-	case grant.Deadline != 0 && !o.History.Header.Renews && o.breach.Change.By.IsRequest() && !o.Has(cause.Delayed):
-		return found(DeadlineOutlastsLease, "%s's lease of %s began at %s, and a rival took it over at %s; its acquire had "+
-			"returned at %s with the deadline %s", grant.Node, quantity.Length(lease), p.began, p.ended, grant.Time,
-			grant.Deadline).blaming(o.Source(p.write))
+		return found(StaleTimestamp, o.leaseRan(p)).blaming(o.Source(p.write))
+	case grant.Deadline != 0 && !o.History.Header.Renews && o.breach.Change.By.IsRequest() && !o.Has(Delayed):
+		return found(DeadlineOutlastsLease, o.leaseRan(p), Clause{Fact: Deadline, Event: grant}).blaming(o.Source(p.write))
 	case grant.Deadline != 0, o.isNamed(unsetTTLs), o.History.Header.Renews && !o.wasKeptFromRenewing(p):
 		return nil
 	}
-	d := found(OutlivesLease, "%s's lease of %s began at %s, and it still held the lock at %s", grant.Node,
-		quantity.Length(p.length), p.began, o.at)
-	d.cited = []*ledger.Entry{p.write}
+	d := found(OutlivesLease, o.leaseRan(p), o.about(NoDeadline, holder.Op))
+	d.decisive = []*ledger.Entry{p.write}
 	if grant.Notifies {
-		d.Flaw = LateSignal
+		d.Flaw = LateLeaseSignal
 	}
 	return d
 }
 
 // skewedClients finds a rival that read the holder's timestamp and took the lock over within the lease, after a fault
-// of the clock of one of the two.
-func (o overlap) skewedClients() *Diagnosis {
+// of the clock of one of the two that is large enough.
+func (o overlap) skewedClients() *diagnosis {
 	own, takeover := o.breach.Own, o.breach.Change.By
 	if !o.isNamed("overlap/overwritten/acquire overlap/deleted/acquire") || !o.Succeeded(takeover.Op) {
 		return nil
 	}
 	read := o.DecidingRead(takeover, own.Key)
-	fault := o.ClockFault(takeover.Time, takeover.Client, own.Writer.Client)
+	fault := o.LastFault(takeover.Time, func(i impact.Impact) bool {
+		return i.ChangesClock() && (i.Machine == takeover.Client || i.Machine == own.Writer.Client) &&
+			(o.ClockSuspected || o.isLeaseOver(own.Writer.Time, takeover.Time+i.Size()))
+	})
 	if fault == nil || read == nil || read.Number < own.By.Number || !unixMilliseconds.MatchString(own.Value.Data) {
 		return nil
 	}
-	return found(SkewedClock, "the clock of %s was changed at %s; %s read the timestamp that %s had stored at %s, and "+
-		"took the lock over at %s", fault.Node, fault.Time, takeover.Client, own.Writer.Client, own.Writer.Time,
-		takeover.Time).blaming(o.explained.Source)
+	return found(SkewedClock, o.replied(read, takeover.Sent), Clause{Fact: Fault, Event: fault}).
+		blaming(o.explained.Source)
 }
 
 // unsetTTLs are the defects of a call that should have given its holder a longer lease.
@@ -169,7 +172,11 @@ const unsetTTLs = "overlap/expired/inherited overlap/expired/not-refreshed overl
 
 // wasKeptFromRenewing reports whether a fault, and no bug of the renewal, has let a lease run out.
 func (o overlap) wasKeptFromRenewing(p *passing) bool {
+	if o.Has(NeverRenewed, Ineffective, Missed, RenewerEnded) {
+		return false
+	}
+	last := o.Find(Replied, ledger.Renewal)
 	isInForce := func(i impact.Impact) bool { return !i.ChangesClock() && i.InForceSince(p.ended) }
-	return o.isNamed("overlap/unrenewed/unanswered") ||
+	return last != nil && !last.Request.Answered(last.To) && o.isNamed("overlap/unrenewed/unanswered") ||
 		o.faults.Until(p.ended).Reaching(o.Machine(o.breach.Holder.Process)).Has(isInForce)
 }

@@ -1,4 +1,4 @@
-package diagnosis
+package cause
 
 import (
 	"slices"
@@ -8,18 +8,15 @@ import (
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
-// These error codes of ZooKeeper are ordinary replies to a lock.
-const noNode, nodeExists = "NoNode", "NodeExists"
+// noNode is an error code of ZooKeeper, and an ordinary reply to a lock.
+const noNode = "NoNode"
 
-// failureOf says how the last request of a call that has returned failed; "" if it did not. A request that a client
+// failureOf says how the last request of a call that has returned failed; nil if it did not. A request that a client
 // library fails without sending it is not recorded, but the end of its connection is. last may be nil.
-func (r *run) failureOf(op int, last *ledger.Entry) string {
+func (r *run) failureOf(op int, last *ledger.Entry) []Clause {
 	returned := r.Result(op)
-	if last != nil && !last.Answered(returned.Time) {
-		return sentence("the %s that was sent at %s got no reply", []any{last.Args[0], last.Sent})
-	}
-	if last != nil && last.Error != "" && last.Error != nodeExists {
-		return sentence("the %s that was sent at %s got the error %s", []any{last.Args[0], last.Sent, last.Error})
+	if last != nil && (!last.Answered(returned.Time) || last.Error != "" && last.Error != nodeExists) {
+		return []Clause{r.replied(last, returned.Time)}
 	}
 	var heard time.Duration
 	for _, e := range r.Entries {
@@ -29,13 +26,13 @@ func (r *run) failureOf(op int, last *ledger.Entry) string {
 	}
 	dial := ledger.Last(r.FailedConnections(returned.Node, max(heard, r.Invocation(op).Time), returned.Time))
 	if dial != nil {
-		return sentence("the attempt to connect at %s failed", []any{dial.Sent})
+		return []Clause{r.replied(dial, returned.Time)}
 	}
 	at, broke := lastBetween(r.Log.Disconnects[returned.Node], heard, returned.Time)
 	if broke && (last == nil || last.Arrived < returned.Time) {
-		return sentence("the connection ended at %s, and no request was answered after that", []any{at})
+		return []Clause{{Fact: ConnectionEnded, Member: returned.Node, From: at}}
 	}
-	return ""
+	return nil
 }
 
 func lastBetween(instants []time.Duration, from, to time.Duration) (at time.Duration, found bool) {
@@ -59,24 +56,27 @@ func (r *run) notification(watch *ledger.Entry, by time.Duration) *ledger.Entry 
 	return nil
 }
 
-// resentCommand finds a command that got no reply and was sent again, from the first to the last request that the cause
-// cites of one call. No client of ZooKeeper does that by itself.
-func (r *run) resentCommand(cited []*ledger.Entry) string {
-	if r.Log.ZooKeeper {
-		return ""
+// Resent finds a command that got no reply and was sent again, from the first to the last request that a cause cites of
+// one call. Both are nil if there is none. No client of ZooKeeper does that by itself.
+func (d *Data) Resent(c Cause) (first, again *ledger.Entry) {
+	if d.Log.ZooKeeper || c.Flaw != nil && c.Flaw.Culprit == Server {
+		return nil, nil
+	}
+	cited := c.decisive
+	if cited == nil {
+		cited = c.Entries()
 	}
 	for _, e := range cited {
-		for again := e; again != nil; again = r.Before(again) {
+		for again := e; again != nil; again = d.Before(again) {
 			isCitedBy := func(other *ledger.Entry) bool { return other.Op == e.Op && other.Sent <= again.Sent }
 			if !slices.ContainsFunc(cited, isCitedBy) {
 				break
 			}
-			first := r.Before(again)
+			first := d.Before(again)
 			if first != nil && slices.Equal(first.Args, again.Args) && !first.Answered(again.Sent) {
-				return sentence("%s got no reply to the %s that it sent at %s, and sent it again at %s",
-					[]any{e.Client, ledger.Verb(first.Args), first.Sent, again.Sent})
+				return first, again
 			}
 		}
 	}
-	return ""
+	return nil, nil
 }

@@ -1,4 +1,4 @@
-package diagnosis
+package cause
 
 import (
 	"slices"
@@ -7,7 +7,6 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
@@ -19,7 +18,7 @@ type overlap struct {
 	breach ledger.Breach
 }
 
-func (r *run) ofOverlap() *Diagnosis {
+func (r *run) ofOverlap() *diagnosis {
 	if r.Violation.Kind != checker.KindOverlap || len(r.explained.Grants) < 2 {
 		return nil
 	}
@@ -66,7 +65,7 @@ func (r *run) isHandoff(v *ledger.Version, to *ledger.Grant) bool {
 // the key. In the textbook GETSET lock, that write merely moves the deadline by a few milliseconds.
 func (o *overlap) skipHarmlessRace() {
 	b := &o.breach
-	if b.How != ledger.Replaced || !o.Has(cause.LostRace) || b.Rival == nil || len(b.Rival.Writes) == 0 {
+	if b.How != ledger.Replaced || !o.Has(LostRace) || b.Rival == nil || len(b.Rival.Writes) == 0 {
 		return
 	}
 	end := b.Change.End()
@@ -83,21 +82,22 @@ func (o overlap) hasAcquiredSince(e *ledger.Entry, until time.Duration) bool {
 	return grant != nil && grant.Time >= e.Time
 }
 
-func (o overlap) releasedAfterRace() *Diagnosis {
+func (o overlap) releasedAfterRace() *diagnosis {
 	b := o.breach
-	if b.How != ledger.Removed || !o.Has(cause.LostRace) || !b.Change.By.IsRequest() ||
+	if b.How != ledger.Removed || !o.Has(LostRace) || !b.Change.By.IsRequest() ||
 		o.RoleOfRemoval(b.Change.By, b.Holder) != ledger.Release {
 		return nil
 	}
 	release := b.Change.By
-	d := found(ForeignRelease, "%s's release deleted %s at %s, which %s had won at %s", release.Client, b.Own.Key,
-		release.Time, b.Own.Writer.Client, b.Own.Writer.Time)
-	d.cited = []*ledger.Entry{release}
+	deleted := o.on(Deleted, b.Change)
+	deleted.Other = b.Change.Previous.Writer
+	d := found(ForeignRelease, deleted)
+	d.decisive = []*ledger.Entry{release}
 	return d.blaming(o.Source(release))
 }
 
 // secondThread finds a thread that entered beside the holder of its machine without a request.
-func (o overlap) secondThread() *Diagnosis {
+func (o overlap) secondThread() *diagnosis {
 	b := o.breach
 	if !o.Mutex || b.Rival == nil || b.Holder.Process == b.Rival.Process ||
 		o.Machine(b.Holder.Process) != o.Machine(b.Rival.Process) {
@@ -107,8 +107,7 @@ func (o overlap) secondThread() *Diagnosis {
 	if len(b.Holder.Writes) == 0 || a.last != nil || a.isTimeUp() {
 		return nil
 	}
-	return found(ThreadEnters, "one thread of %s had acquired at %s, and another's acquire succeeded at %s without a "+
-		"request", a.call.Node, b.Holder.Start, a.grant.Time).blaming(o.method(a.call))
+	return found(ThreadEnters, a.since(BesideOwnThread, b.Holder.Start)).blaming(o.method(a.call))
 }
 
 func (r *run) method(call *history.Event) evidence.Frame {
@@ -116,7 +115,7 @@ func (r *run) method(call *history.Event) evidence.Frame {
 }
 
 // uncheckedReentry finds a re-acquire that began the overlap, and wrote nothing.
-func (o overlap) uncheckedReentry() *Diagnosis {
+func (o overlap) uncheckedReentry() *diagnosis {
 	grant := o.LastEvent(o.at, func(e *history.Event) bool {
 		return ledger.Acquires(e) && e.Type == history.OK && slices.Contains(o.Violation.Processes, e.Process)
 	})
@@ -127,13 +126,12 @@ func (o overlap) uncheckedReentry() *Diagnosis {
 	if slices.ContainsFunc(o.Requests(op), func(e *ledger.Entry) bool { return len(e.Versions) > 0 }) {
 		return nil
 	}
-	return found(ReentryUnchecked, "%s's re-acquire returned success at %s, and had written nothing", grant.Node,
-		grant.Time).blaming(o.method(o.Invocation(op)))
+	return found(ReentryUnchecked, o.about(Reentered, op)).blaming(o.method(o.Invocation(op)))
 }
 
 // restartedCount finds the release of a re-acquire that came a lease after the hold's first acquire.
-func (o overlap) restartedCount() *Diagnosis {
-	deleted := o.Find(cause.Deleted, ledger.InnerRelease)
+func (o overlap) restartedCount() *diagnosis {
+	deleted := o.Find(Deleted, ledger.InnerRelease)
 	if deleted == nil || o.History.Header.Renews || deleted.Value.IsNode() || o.RoleOf(deleted.Other) != ledger.Reentry {
 		return nil
 	}
@@ -144,7 +142,6 @@ func (o overlap) restartedCount() *Diagnosis {
 	if outer == nil || !o.isLeaseOver(outer.Time, again.Time) {
 		return nil
 	}
-	return found(ReentryRestarts, "%s acquired at %s, and its re-acquire wrote %s anew at %s; the inner release "+
-		"deleted the key at %s", outer.Node, outer.Time, deleted.Value.Key, again.Time, deleted.Request.Time).
+	return found(ReentryRestarts, o.about(Acquired, o.Op(outer)), o.written(deleted.Value.Previous)).
 		blaming(o.Source(again))
 }

@@ -1,11 +1,11 @@
-package diagnosis
+package cause
 
 import (
 	"cmp"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/impact"
-	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/tolerance"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
@@ -22,7 +22,7 @@ type acquire struct {
 }
 
 // unearnedGrant tells such acquires apart by what ended them.
-func (o overlap) unearnedGrant() *Diagnosis {
+func (o overlap) unearnedGrant() *diagnosis {
 	b := o.breach
 	if b.Rival != nil && o.isNamed(outOfTurn) {
 		a := o.acquireOf(b.Rival)
@@ -58,33 +58,40 @@ func (r *run) acquireOf(g *ledger.Grant) acquire {
 	return a
 }
 
-// entered adds the grant to the facts of a flaw.
-func (a acquire) entered(d *Diagnosis) *Diagnosis {
-	d.Facts += sentence("; %s's acquire then returned success at %s", []any{a.call.Node, a.grant.Time})
-	d.Overrules = !a.isNamed("overlap/unchecked/*")
-	return d.blaming(a.explained.Source)
+// since makes a clause about the grant and an instant before it.
+func (a acquire) since(fact Fact, from time.Duration) Clause {
+	c := a.about(fact, a.op)
+	c.From = from
+	return c
 }
 
-func (a acquire) cancelled() *Diagnosis {
+// entered adds the grant to the facts of a flaw, unless the cause has it.
+func (a acquire) entered(flaw *Flaw, facts ...Clause) *diagnosis {
+	if !a.Has(Acquired, WroteNothing, Unnoticed) {
+		facts = append(facts, a.about(Acquired, a.op))
+	}
+	return found(flaw, facts...).blaming(a.explained.Source)
+}
+
+func (a acquire) cancelled() *diagnosis {
 	for _, f := range a.faults.Until(a.grant.Time) {
 		if f.Effect == impact.Cancels && f.Machine == a.call.Node && f.From >= a.call.Time {
-			return a.entered(found(CancelEnters, "the call was cancelled at %s", f.From))
+			return a.entered(CancelEnters, a.since(Cancelled, f.From))
 		}
 	}
 	return nil
 }
 
-func (a acquire) timedOut() *Diagnosis {
+func (a acquire) timedOut() *diagnosis {
 	if !a.isTimeUp() {
 		return nil
 	}
-	return a.entered(found(TimeoutEnters, "the call began at %s with a timeout of %s", a.call.Time,
-		quantity.Length(a.call.Wait)))
+	return a.entered(TimeoutEnters, a.since(TimeUp, a.call.Time))
 }
 
 func (a acquire) isTimeUp() bool { return tolerance.TimedOut(a.call.Wait, a.grant.Time-a.call.Time) }
 
-func (a acquire) failed() *Diagnosis {
+func (a acquire) failed() *diagnosis {
 	if a.isWatching() || a.isTimeUp() && a.last != nil && a.last.Faults == nil {
 		return nil
 	}
@@ -92,33 +99,31 @@ func (a acquire) failed() *Diagnosis {
 		return nil
 	}
 	facts := a.failureOf(a.op, a.last)
-	if facts == "" {
+	if facts == nil {
 		return nil
 	}
-	return a.entered(&Diagnosis{Flaw: ErrorEnters, Facts: facts})
+	return a.entered(ErrorEnters, facts...)
 }
 
 func (a acquire) isWatching() bool {
 	return a.last != nil && a.last.Watches() && a.last.Answered(a.grant.Time)
 }
 
-func (a acquire) predecessorLeft() *Diagnosis {
+func (a acquire) predecessorLeft() *diagnosis {
 	if !a.Log.ZooKeeper || !a.isWatching() || a.last.Lists() {
 		return nil
 	}
 	if a.last.Error == noNode {
-		return a.entered(found(PredecessorEnters, "%s was gone when it was to be watched at %s, but an older node was not",
-			a.last.Args[1], a.last.Time))
+		return a.entered(PredecessorEnters, a.replied(a.last, a.grant.Time))
 	}
 	push := a.notification(a.last, a.grant.Time)
 	if push == nil {
 		return nil
 	}
-	return a.entered(found(PredecessorEnters, "the notification %s arrived at %s, while an older node still existed",
-		push.Reply, push.Arrived))
+	return a.entered(PredecessorEnters, Clause{Fact: Notified, Request: push, Other: a.last})
 }
 
-func (a acquire) disconnected() *Diagnosis {
+func (a acquire) disconnected() *diagnosis {
 	if !a.isWatching() || a.notification(a.last, a.grant.Time) != nil {
 		return nil
 	}
@@ -126,8 +131,7 @@ func (a acquire) disconnected() *Diagnosis {
 	if !broke {
 		return nil
 	}
-	return a.entered(found(DisconnectEnters, "no notification came for the watch that was set at %s, and the "+
-		"connection ended at %s", a.last.Time, at))
+	return a.entered(DisconnectEnters, Clause{Fact: ConnectionEnded, Member: a.call.Node, From: at})
 }
 
 // ownNode is the last that the thread had created by its grant; nil if there is none.
@@ -142,7 +146,7 @@ func (a acquire) ownNode() (own *ledger.Version) {
 	return own
 }
 
-func (a acquire) withoutOwnNode() *Diagnosis {
+func (a acquire) withoutOwnNode() *diagnosis {
 	own := a.ownNode()
 	if own == nil || own.End() == nil || own.End().By.Time > a.grant.Time {
 		return nil
@@ -150,15 +154,14 @@ func (a acquire) withoutOwnNode() *Diagnosis {
 	gone := own.End().By
 	switch {
 	case own.By.Sent < a.call.Time:
-		return a.entered(found(OwnNodeUnchecked, "the call created no node, and %s of an earlier call had been gone "+
-			"since %s", own.Key, gone.Time)).blaming(cmp.Or(a.Source(a.last), a.method(a.call)))
+		return a.entered(OwnNodeUnchecked, a.written(own), a.on(Gone, own.End())).
+			blaming(cmp.Or(a.Source(a.last), a.method(a.call)))
 	case a.last == nil || a.last.Time <= gone.Time:
 		return nil
 	case (a.last.Shows(own) || a.last.OnlyReads() && a.last.Mentions(own.Key)) && gone.Kind == evidence.Expired:
-		return a.entered(found(ServerListsOldNode, "%s was deleted with its session at %s, but %s still showed it at %s",
-			own.Key, gone.Time, a.last.Server, a.last.Time))
+		return a.entered(ServerListsOldNode, Clause{Fact: StillListed, Request: a.last, Value: own.End()})
 	case gone.Kind == evidence.Expired && a.last.Session == gone.Session:
 		return nil // only a lagging server answers an expired session
 	}
-	return a.entered(found(OwnNodeUnchecked, "%s had been gone since %s", own.Key, gone.Time))
+	return a.entered(OwnNodeUnchecked, a.on(Gone, own.End()))
 }

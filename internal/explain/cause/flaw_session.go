@@ -1,38 +1,35 @@
-package diagnosis
+package cause
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/quantity"
-	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
 // adoptedNode looks at the holders that created no node in the session in which they acquired.
-func (o overlap) adoptedNode() *Diagnosis {
+func (o overlap) adoptedNode() *diagnosis {
 	for _, g := range o.explained.Grants {
 		grant := o.Result(g.Op)
 		if g.Last == nil || !g.Last.Answered(grant.Time) ||
 			slices.ContainsFunc(g.Writes, func(v *ledger.Version) bool { return v.Writer.Session == g.Last.Session }) {
 			continue
 		}
-		if facts := earlierSession(o.Log, grant, o.at); facts != "" {
-			return found(AdoptsOldNode, "%s", facts)
+		if expiry, node := earlierSession(o.Entries, grant, o.at); expiry != nil {
+			return found(AdoptsOldNode, Clause{Fact: EarlierSession, Event: grant, Request: expiry, Member: node})
 		}
 	}
 	return nil
 }
 
-// earlierSession describes a holder that had a new session at its grant, and then lost a node of its former one before
-// an instant. It is "" for any other holder.
-func earlierSession(log *evidence.Log, grant *history.Event, at time.Duration) string {
+// earlierSession finds that a holder had a new session at its grant, and then lost a node of its former one before an
+// instant. The expiry is nil for any other holder.
+func earlierSession(all []*ledger.Entry, grant *history.Event, at time.Duration) (expiry *ledger.Entry, node string) {
 	var used int64 // the session of the holder's last request before the grant
 	former := map[int64]bool{}
-	for _, e := range log.Entries {
+	for _, e := range all {
 		if e.Client != grant.Node || e.Time > at {
 			continue
 		}
@@ -46,10 +43,8 @@ func earlierSession(log *evidence.Log, grant *history.Event, at time.Duration) s
 		}
 		removed := slices.IndexFunc(e.Changes, func(c evidence.Change) bool { return c.Before != nil && c.After == nil })
 		if removed >= 0 {
-			return fmt.Sprintf("%s acquired the lock in a new session at %s, but its node %s belonged to an earlier "+
-				"session, which expired at %s", grant.Node, quantity.Seconds(grant.Time),
-				visible.Line(e.Changes[removed].Key), quantity.Seconds(e.Time))
+			return e, e.Changes[removed].Key
 		}
 	}
-	return ""
+	return nil, ""
 }

@@ -1,43 +1,45 @@
-package diagnosis
+package cause
 
 import (
 	"slices"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/tolerance"
-	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
 // lostByServer leaves a cause as it is that blames the holder for going on after it could have known of the loss.
-func (o overlap) lostByServer() *Diagnosis {
+func (o overlap) lostByServer() *diagnosis {
 	b := o.breach
 	switch {
 	case o.isNamed("overlap/lost/failover"):
-		return &Diagnosis{Flaw: ReplicaLacksHold}
+		return found(ReplicaLacksHold)
 	case o.isNamed("overlap/lost/server"):
-		return &Diagnosis{Flaw: ServerLosesHold}
-	case o.explained.Kind != nil && !o.Has(cause.LostRace):
+		return found(ServerLosesHold)
+	case o.explained.Kind != nil && !o.Has(LostRace):
 		return nil
 	case b.How == ledger.Unreplicated:
-		return found(ReplicaLacksHold, "%s was written for %s on %s at %s, and %s never had that value", b.Own.Key,
-			o.Machine(b.Holder.Process), b.Own.Store, b.Own.By.Time, b.Change.Store)
+		return found(ReplicaLacksHold, o.written(b.Own), Clause{Fact: NotReplicated, Value: b.Own, Other: b.Change.By})
 	case b.How != ledger.Removed || b.Change.By.Kind != evidence.Restored:
 		return nil
 	}
-	d := found(ServerLosesHold, "%s was written for %s at %s, and was gone by %s, although no client had deleted it",
-		b.Own.Key, o.Machine(b.Holder.Process), b.Own.By.Time, b.Change.By.Time)
+	d := found(ServerLosesHold, o.written(b.Own), o.on(Vanished, b.Change))
 	if o.Failover(b.Change.By.Time) != nil {
 		d.Flaw = ReplicaLacksHold
 	}
 	return d
 }
 
+func (r *run) written(v *ledger.Version) Clause {
+	c := r.of(Wrote, v.Writer)
+	c.Value = v
+	return c
+}
+
 // unreplicatedRenewal finds a key that expired on a promoted replica, although its holder had renewed it on the former
 // primary.
-func (o overlap) unreplicatedRenewal() *Diagnosis {
+func (o overlap) unreplicatedRenewal() *diagnosis {
 	b := o.breach
 	if b.How != ledger.Removed || b.Change.By.Kind != evidence.Expired {
 		return nil
@@ -49,8 +51,7 @@ func (o overlap) unreplicatedRenewal() *Diagnosis {
 		renewed := e.Written(b.Own.Key)
 		if o.From(e, b.Holder.Process) && renewed.Exists() && slices.ContainsFunc(o.Log.Failovers, wasReplaced) &&
 			renewed.Value.Deadline > b.Change.Previous.Value.Deadline {
-			return found(ReplicaLacksHold, "%s renewed %s on %s at %s, but it expired on %s at %s", e.Client, b.Own.Key,
-				e.Server, e.Time, b.Change.Store, b.Change.By.Time)
+			return found(ReplicaLacksHold, o.on(TTLSet, renewed), Clause{Fact: Fault, Event: o.Failover(o.at)})
 		}
 	}
 	return nil
@@ -72,18 +73,16 @@ func (r *run) passedOnServerClock(began time.Duration) time.Duration {
 
 // wrongServerClock finds a lease that had passed on the server's clock, though not in simulated time. If that holds
 // only for a timestamp which the lock took before it wrote, the lock is to blame.
-func (o overlap) wrongServerClock(p *passing) *Diagnosis {
-	holder, lease, ended := o.Machine(o.breach.Holder.Process), o.History.Header.Lease, p.ended
+func (o overlap) wrongServerClock(p *passing) *diagnosis {
+	ended := p.ended
 	if o.ClockSuspected {
 		ended = max(ended, o.at)
 	}
 	switch passed := o.passedOnServerClock(p.write.Time); {
 	case passed <= ended && !o.isLeaseOver(p.write.Time, passed+time.Millisecond):
-		return found(ServerClockSteps, "%s's lease of %s began at %s, had passed on the server's clock by %s, and was gone "+
-			"at %s", holder, quantity.Length(lease), p.write.Time, passed, p.ended)
+		return found(ServerClockSteps, o.leaseRan(p), Clause{Fact: ClockRanAhead, From: p.write.Time, To: passed})
 	case o.passedOnServerClock(p.began) <= p.ended:
-		return found(OldTimestamp, "at %s %s stored a lease that had begun at %s by the server's clock, and a rival took "+
-			"it over at %s", p.write.Time, holder, p.began, p.ended).blaming(o.Source(p.write))
+		return found(StaleTimestamp, o.leaseRan(p)).blaming(o.Source(p.write))
 	}
 	return nil
 }

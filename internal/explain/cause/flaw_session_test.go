@@ -1,12 +1,12 @@
-package diagnosis
+package cause
 
 import (
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
 func TestEarlierSession(t *testing.T) {
@@ -33,9 +33,13 @@ func TestEarlierSession(t *testing.T) {
 		"without a node":        {[]evidence.Entry{request("c1", 1, 1), request("c1", 2, 4), expiry(1, 8)}, false},
 		"after the overlap":     {[]evidence.Entry{request("c1", 1, 1), request("c1", 2, 4), expiry(1, 10, "/job/a")}, false},
 	} {
-		cause := earlierSession(&evidence.Log{Entries: c.entries}, grant, 9*time.Second)
-		if strings.Contains(cause, "/job/a") != c.explained || (cause != "") != c.explained {
-			t.Errorf("%s: the cause is %q", name, cause)
+		var entries []*ledger.Entry
+		for i := range c.entries {
+			entries = append(entries, &ledger.Entry{Entry: &c.entries[i]})
+		}
+		expiry, node := earlierSession(entries, grant, 9*time.Second)
+		if (node == "/job/a") != c.explained || (expiry != nil) != c.explained {
+			t.Errorf("%s: the node is %q", name, node)
 		}
 	}
 }
