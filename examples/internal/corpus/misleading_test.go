@@ -188,7 +188,7 @@ var misleading = []row{
 	},
 	// c1 re-enters without a request after its session has expired. Only the result shows that the call is a re-entry.
 	{
-		design: countedNode, bug: "dates-reentry", defect: "overlap/expired/session", blames: "zkQueue.nodes",
+		design: countedNode, bug: "dates-reentry", defect: "overlap/expired/session", blames: "counted.lock",
 		scenario: reentersExpired,
 	},
 	// c2 holds rightly, by the node of its refused try. c3's wait times out, and its acquire succeeds.

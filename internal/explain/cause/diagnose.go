@@ -76,9 +76,6 @@ func (d *Data) diagnose(v checker.Violation, c *Cause) {
 		c.Flaw = c.Kind.flaw
 	}
 	r := &run{Facts: d.Facts(Violated{Violation: v}, *c), explained: *c, at: StateTime(v)}
-	if d.header.Checks == nil || !d.header.Checks.AsDeployed {
-		return
-	}
 	if d.header.Function() != "" || len(v.Processes) == 0 || r.Has(Aborted, Starved) {
 		return
 	}
