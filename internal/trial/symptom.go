@@ -158,9 +158,12 @@ func (c call) fateOfWrite(h *history.History, until int64) string {
 		if k < 0 || e.Node == c.write.Node && !e.Effect.Keys[k].Gone {
 			continue
 		}
-		isLeaseOver := e.Time-c.write.Time >= h.Header.Lease-tolerance.Clock(h.Header.Lease)
+		lease := h.Header.Lease - tolerance.Clock(h.Header.Lease)
+		isLeaseOver := e.Time-c.write.Time >= lease
+		hasPassed := func(clock history.Clock) bool { return clock.Passes(c.write.Time-1, lease) <= e.Time }
+		endedEarly := !isLeaseOver && slices.ContainsFunc(h.Header.Clocks, hasPassed)
 		return fmt.Sprint(e.Command, e.Node == c.write.Node, e.Effect.Keys[k].Created, e.Effect.Keys[k].Gone,
-			isLeaseOver && e.Session == 0, isLastWriteOfGrant(h.Events[i:]))
+			isLeaseOver && e.Session == 0, endedEarly, isLastWriteOfGrant(h.Events[i:]))
 	}
 	return ""
 }
