@@ -34,6 +34,11 @@ var allowanceRows = []row{
 		scenario: waitsForHolder + faults("crash c1 at 200ms", "clock redis step -8s at 300ms"),
 	},
 	{
+		design: bare, label: "slow under packet loss", allowance: history.AllowPacketLoss,
+		scenario: clients(holds("2s", "10ms"), holds("0s", "10ms")) + "grace: 150ms\nuntil: 8s\n" +
+			faults("drop 60% of c1>redis at 1900ms"),
+	},
+	{
 		design: builtInQueue, label: "overdue", allowance: history.AllowOverdue,
 		scenario: acquiresAtHeal + "grace: 1500ms\nuntil: 6s\n" + faults("delay reply to acquire of c1 by 1900ms"),
 	},

@@ -118,6 +118,9 @@ func (res *result) needs(allowance string) bool {
 			without.Events[i].Wait = 0
 		}
 	}
+	if allowance == history.AllowPacketLoss {
+		without.Header.Resends = nil
+	}
 	return violatesAny(checker.Check(without, checker.RecordedOptions(without)))
 }
 
