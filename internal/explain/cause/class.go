@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/measure"
 )
 
 // The first parts of names.
@@ -41,11 +42,11 @@ func classOf(p checker.Property, kind string) string {
 		return classCode
 	case p == checker.Renewal, p == checker.Clobber, kind == checker.KindLostExtended:
 		return classLease
-	case p == checker.TokenOrder, p == checker.ResourceFenced:
+	case p == checker.TokenOrder, p == checker.ResourceFenced, p == measure.TokenRefused:
 		return classToken
 	case p == checker.Order, p == checker.Starvation:
 		return classOrder
-	case checker.Liveness.Covers(p), p == checker.PhantomEffect:
+	case checker.Liveness.Covers(p), p == checker.PhantomEffect, p == measure.Stuck:
 		return classStuck
 	}
 	return classOverlap

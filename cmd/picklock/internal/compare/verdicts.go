@@ -13,6 +13,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/porcupinepage"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/trial/verdict"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/story"
 )
@@ -71,7 +72,7 @@ func (v verdicts) both() []checker.Verdict {
 	}
 	exclusion := checker.Verdict{
 		Property: checker.MutualExclusion, Result: checker.Violated,
-		Why: fmt.Sprintf("%s held the lock %s", holdersOf(*a), quantity.Span(a.From, a.To)),
+		Why: fmt.Sprintf("%s held the lock %s", verdict.Holders(*a), quantity.Span(a.From, a.To)),
 	}
 	second := checker.Verdict{Property: checker.Linearizability, Result: v.on(*a)}
 	switch grant := a.LastGrant(); second.Result {
@@ -93,8 +94,8 @@ func (v verdicts) sentences() (lines []string) {
 		checker.Violated: "is violated", checker.Holds: "holds", checker.Unknown: "was not checked",
 	}
 	names := []string{"Mutual exclusion", "Linearizability"}
-	for i, verdict := range v.both() {
-		lines = append(lines, visible.Line(fmt.Sprintf("%s %s: %s.", names[i], words[verdict.Result], verdict.Why)))
+	for i, one := range v.both() {
+		lines = append(lines, visible.Line(fmt.Sprintf("%s %s: %s.", names[i], words[one.Result], one.Why)))
 	}
 	if lines == nil {
 		return []string{"There was no overlap, so the grants violate neither mutual exclusion nor linearizability."}

@@ -1,13 +1,12 @@
 package compare
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/anomaly"
-	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/trial/verdict"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
@@ -55,47 +54,13 @@ func coincides(v checker.Violation, a anomaly.Anomaly) bool {
 	return v.From <= a.To && a.From <= v.To && !slices.ContainsFunc(v.Processes, isOther)
 }
 
-// holdersOf names the machines of an overlap.
-func holdersOf(a anomaly.Anomaly) string {
-	var machines []string
-	for _, grant := range a.Events {
-		if slices.Contains(machines, grant.Node) {
-			grant.Node = "another thread of " + grant.Node
-		}
-		machines = append(machines, grant.Node)
-	}
-	return quantity.List(machines)
+// explainedAs has the property of a gate under which each kind of anomaly is explained.
+var explainedAs = map[anomaly.Kind]checker.Property{
+	anomaly.Overlap: checker.MutualExclusion, anomaly.StaleWrite: checker.Resource, anomaly.Refused: checker.TokenOrder,
+	anomaly.Stuck: checker.Liveness,
 }
 
 // choiceOf words an anomaly as a violation.
 func choiceOf(h *history.Header, a anomaly.Anomaly) runner.Choice {
-	v := checker.Violation{Key: h.Lock, From: a.From, To: a.To}
-	for _, e := range a.Events {
-		if v.Events = append(v.Events, e.Index); !slices.Contains(v.Processes, e.Process) {
-			v.Processes, v.Nodes = append(v.Processes, e.Process), append(v.Nodes, e.Node)
-		}
-	}
-	slices.Sort(v.Events)
-	property := checker.MutualExclusion
-	switch a.Kind {
-	case anomaly.Overlap:
-		v.Kind = checker.KindOverlap
-		v.Text = fmt.Sprintf("%s held %s %s", holdersOf(a), h.Lock, quantity.Span(a.From, a.To))
-	case anomaly.StaleWrite:
-		sent, newer := a.Events[1], a.Events[3]
-		property, v.Kind, v.Key = checker.Resource, checker.KindStaleWrite, h.Resource
-		v.Text = fmt.Sprintf("at %s the resource accepted a write that %s had begun at %s, although the later holder %s "+
-			"had written at %s", quantity.Seconds(a.From), sent.Node, quantity.Seconds(sent.Time), newer.Node,
-			quantity.Seconds(newer.Time))
-	case anomaly.Refused:
-		sent, earlier := a.Events[1], a.Events[3]
-		property, v.Kind = checker.TokenOrder, checker.KindTokenFell
-		v.Text = fmt.Sprintf("at %s the resource refused a write of %s, whose hold is later than the one in which %s "+
-			"had written at %s", quantity.Seconds(a.From), sent.Node, earlier.Node, quantity.Seconds(earlier.Time))
-	case anomaly.Stuck:
-		property, v.Kind = checker.Liveness, checker.KindStuck
-		v.Text = fmt.Sprintf("%s was not served %s, although nobody held %s", v.Nodes[0], quantity.Span(a.From, a.To),
-			h.Lock)
-	}
-	return runner.Choice{Property: property, Violation: v}
+	return runner.Choice{Property: explainedAs[a.Kind], Violation: verdict.Violation(h, a)}
 }
