@@ -38,7 +38,8 @@ func (r *Run) SteadyState() *Summary {
 		from, grants = grants[n-1].Time+grants[n-1].Took, grants[n:]
 	}
 	window := *r
-	window.Calls = slices.DeleteFunc(slices.Clone(r.Calls), func(c Call) bool { return c.Time < from && c.Outcome != Open })
+	inWarmUp := func(c Call) bool { return c.Time < from && c.Outcome != Open }
+	window.Calls = slices.DeleteFunc(slices.Clone(r.Calls), inWarmUp)
 	window.Holds = slices.DeleteFunc(slices.Clone(r.Holds), func(h checker.Claim) bool { return h.Start < from })
 	s := window.Summary()
 	window.Calls = r.Calls // those that began earlier wait too

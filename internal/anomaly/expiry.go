@@ -146,7 +146,9 @@ func (s *serverEvents) leaseExpiryOn(server string, h *hold, granted, lease time
 // leaseExpiryBy follows a lease on one clock. Say c1 is granted 10 s at 1 s, and renews them at 4 s. Its lease then
 // ends at 14 s, or at 11 s if the clock jumps ahead by 3 s after the renewal. A renewal that comes after the end has no
 // effect.
-func (s *serverEvents) leaseExpiryBy(clock *history.Clock, server string, h *hold, granted, lease time.Duration) Expiry {
+func (s *serverEvents) leaseExpiryBy(
+	clock *history.Clock, server string, h *hold, granted, lease time.Duration,
+) Expiry {
 	guaranteed := lease - margin(lease)
 	x := Expiry{Node: h.grant.Node, Time: clock.Passes(granted, guaranteed)}
 	// If the clock is set back during the acquire, a lease that begins later ends sooner.

@@ -27,7 +27,8 @@ func TestCauseAgreesWithTheSecondVerdict(t *testing.T) {
 			return
 		}
 		whole := outcome.Timeline.Unexcused()
-		flaw := cause.Join(whole, whole.Header.Lock, outcome.Evidence).Explain(verdict.Violation(&whole.Header, *overlap)).Flaw
+		data := cause.Join(whole, whole.Header.Lock, outcome.Evidence)
+		flaw := data.Explain(verdict.Violation(&whole.Header, *overlap)).Flaw
 		if flaw == cause.ServerClockSteps {
 			blamed++
 		}

@@ -68,7 +68,8 @@ func usersEntry(name, mode string) impl.Entry {
 	create := func(env impl.Environment, settings impl.Settings) (impl.Lock, error) {
 		client := goredis.NewClient(runner.RedisOptions(env.Context, env.Dial, env.Servers[0]))
 		context.AfterFunc(env.Context, func() { _ = client.Close() })
-		return &setLock{redis: client, key: settings.Name, owner: settings.Owner.String(), mode: mode, lease: settings.Lease}, nil
+		owner := settings.Owner.String()
+		return &setLock{redis: client, key: settings.Name, owner: owner, mode: mode, lease: settings.Lease}, nil
 	}
 	return impl.Entry{Name: name, Backend: scenarios.RedisMachine, Library: true, Lease: lease, New: create}
 }
