@@ -168,7 +168,7 @@ const (
 	lateSignal     = "a holder has no deadline, and no loss signal reaches it before a rival enters"
 	stopAtDeadline = "Give the holder a deadline, one lease after its last successful acquire or renewal was sent, and " +
 		"let it stop by then. Have the resource check a fencing token."
-	replaceConnection = "Close a connection after an error or a timeout, and open a new one for the next request."
+	replaceConnection = "Close a connection after an error or a timeout, and connect again for the next request."
 )
 
 func kindNamed(name string) *Kind {
