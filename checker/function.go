@@ -23,6 +23,7 @@ const (
 const (
 	KindLeftover     = "leftover"      // something remains of a call or a hold that has ended
 	KindNeedlessWait = "needless-wait" // a caller loses time or its turn, without a fault
+	KindStoppedWork  = "stopped-work"  // a job stops its own work, without a fault
 )
 
 // jobJudges and loopJudges take the place of judges for these subjects, in the order of Properties.

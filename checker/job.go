@@ -154,7 +154,7 @@ func (tl *Timeline) firstObstruction() int {
 }
 
 // judgeWorkResumes finds a time after the heal, as long as the bound, in which nobody worked although the job was
-// called. One call that hangs while other machines work is left to a warning.
+// called. Otherwise it looks for a call that never returns.
 func (tl *Timeline) judgeWorkResumes(options Options, f *findings) Verdict {
 	switch tl.deadlocks(f); {
 	case len(tl.works()) == 0 && !tl.knownToWork():
@@ -166,6 +166,7 @@ func (tl *Timeline) judgeWorkResumes(options Options, f *findings) Verdict {
 	for i := range max(len(tl.keys), 1) {
 		resumed = tl.resumes(1<<i, options.LivenessBound+tl.Header.Job.Every, f) || resumed
 	}
+	tl.endlessCalls(options.LivenessBound+tl.Header.Job.Every, f)
 	if !resumed {
 		return unknown("no work began after the heal")
 	}

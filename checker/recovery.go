@@ -40,6 +40,7 @@ func (tl *Timeline) judgeRecovery(options Options, f *findings) Verdict {
 	for _, log := range tl.locks {
 		tl.judgeErrors(log, tl.gaveUpWaiting, m.bound, f)
 	}
+	tl.endlessCalls(m.bound, f)
 	switch {
 	case tl.election > 0 && tl.election >= m.length():
 		return unknown("the ensemble had no leader from the heal at %s to the end, so errors were not checked", m.from.time)

@@ -40,6 +40,7 @@ const (
 	// Errors of a job without a fault. "all" leaves them out, so that a gate that passed before them still does.
 	InterleavingError Warning = "interleaving-error" // a call fails only if its steps interleave with another's
 	ErrorAfterWork    Warning = "error-after-work"   // a call fails although its work is complete
+	StoppedWork       Warning = "stopped-work"       // a job stops work that has not yet taken Longest
 
 	// UndeclaredError says that an acquire fails without a fault, with an error that Taken rejects. "all" leaves it out.
 	UndeclaredError Warning = "undeclared-error"
@@ -102,6 +103,7 @@ func Warnings() []Warning {
 		StaleSession, UnsignalledLoss, UnreplicatedHold, NoLockDelay,
 		Leftover, EndlessRenewal, SkippedRelease, CancelledUnlock, MissedTimeout, ExpiredGrant, NeedlessRefusal,
 		SequenceOverflow, RemovedNode, UndeclaredError, LeakedThreads, LeakedTasks, LeakedTimers, BlockedEventLoop,
+		StoppedWork,
 	}
 }
 
@@ -111,6 +113,7 @@ var onlyByName = []Warning{
 	StaleSession, UnsignalledLoss, UnreplicatedHold, NoLockDelay,
 	Leftover, EndlessRenewal, SkippedRelease, CancelledUnlock, MissedTimeout, ExpiredGrant, NeedlessRefusal,
 	SequenceOverflow, RemovedNode, UndeclaredError, LeakedThreads, LeakedTasks, LeakedTimers, BlockedEventLoop,
+	StoppedWork,
 }
 
 // ParseWarnings reads names of warnings with commas between them, or "all". That leaves out the warnings that many

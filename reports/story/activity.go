@@ -16,6 +16,10 @@ func (w wording) ofActivity() string {
 			text += w.say(" (it last tried to connect at %s)", w.Request.Sent)
 		}
 		return text
+	case cause.NoSession:
+		return w.say("the session of %s expired at %s, and it had made no new one by %s", w.Member, w.From, w.To)
+	case cause.OldToken:
+		return w.say("%s still sent the token with which %s had written %s", w.Request, w.Value.By, w.Value)
 	case cause.WroteInVain:
 		return w.say("%s kept writing to a broken connection, last at %s", w.Member, w.To)
 	case cause.Starved:

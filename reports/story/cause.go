@@ -240,6 +240,8 @@ func (w wording) ofCalls() string {
 	switch w.Fact {
 	case cause.Returned, cause.Faulted, cause.Preceded:
 		return w.call() + " " + w.result(e)
+	case cause.NotReturned:
+		return w.say("%s, called at %s, never returned", w.call(), e.Time)
 	case cause.FailedAgain:
 		return w.say("%s failed too, the last at %s", quantity.Plural(w.Count, "later call"), e.Time)
 	case cause.Acquired:

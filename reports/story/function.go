@@ -8,6 +8,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
@@ -144,6 +145,14 @@ func (w wording) ofFunction() string {
 			text += fmt.Sprintf(", with the error %q", clip(e.Error, 100))
 		}
 		return text
+	case cause.NotReturned:
+		return w.say("the call that %s began at %s never returned", w.thread(), w.t.c.Events[e.CallID-1].Time)
+	case cause.WaitsAt:
+		if e != nil {
+			return w.say("%s was waiting at %s when the run ended", w.thread(), Source(w.Clause.Source))
+		}
+	case cause.Repeated:
+		return w.say("%s sent %d requests %s", w.Request.Client, w.Count, quantity.Span(w.From, w.To))
 	case cause.Marked:
 		return "the work of that call had ended by then"
 	case cause.LetGo:

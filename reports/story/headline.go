@@ -73,6 +73,7 @@ var labels = map[string]string{
 
 	checker.KindLeftover:     "Something was left behind",
 	checker.KindNeedlessWait: "A needless wait",
+	checker.KindStoppedWork:  "Long work can never finish",
 
 	lockcode.Panic:     "The lock's code failed",
 	lockcode.Exit:      "The lock's code failed",

@@ -25,7 +25,7 @@ func lastSource(steps []ranked) (source Source) {
 
 func (t *teller) abortSource() Source {
 	if e := cause.AbortBy(t.c.History, t.violation); e != nil {
-		return sourceOf(cause.AbortStack(e))
+		return Source(cause.AbortLine(t.c.History, e))
 	}
 	return Source{}
 }

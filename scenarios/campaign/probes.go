@@ -57,6 +57,14 @@ type Warned struct {
 	Remarks
 	// WithoutFault is the lowest seed in which its counterexample needs no fault; zero if there is none.
 	WithoutFault Remark `json:"without_fault,omitzero"`
+	// Errors has the first seed of each error that the warning is about. Only the first few are kept.
+	Errors []WarnedError `json:"errors,omitempty"`
+}
+
+// WarnedError is a warning about one error of a job, see runner.Outcome.WarnedErrors.
+type WarnedError struct {
+	Error string `json:"error"`
+	Remark
 }
 
 // Showing returns the seeds of the row that showed a warning.
@@ -83,6 +91,12 @@ func (t *Tally) warn(next Warned) {
 	}
 	w := &t.Warnings[i]
 	w.join(next.Remarks)
+	for _, e := range next.Errors {
+		same := func(known WarnedError) bool { return known.Error == e.Error }
+		if len(w.Errors) < mostTexts && !slices.ContainsFunc(w.Errors, same) {
+			w.Errors = append(w.Errors, e)
+		}
+	}
 	if seed := next.WithoutFault.Seed; seed != 0 && (w.WithoutFault.Seed == 0 || seed < w.WithoutFault.Seed) {
 		w.WithoutFault = next.WithoutFault
 	}
@@ -91,6 +105,9 @@ func (t *Tally) warn(next Warned) {
 // warnedIn is a warning of one run. What it needs is found as for a defect.
 func warnedIn(seed uint64, outcome *runner.Outcome, name scenarios.Warning) Warned {
 	w := Warned{Name: name, Remarks: remark(seed, outcome.Warnings[name])}
+	if e := outcome.WarnedErrors[name]; e != "" {
+		w.Errors = []WarnedError{{e, w.First[0]}}
+	}
 	if incident, has := outcome.Incidents[name]; has && outcome.Timeline != nil {
 		var d Defect
 		if d.setNeeds(failedRun{outcome.Timeline.History, outcome.Plan, nil}, incident); d.Needs == accepted.NeedsNoFault {

@@ -35,12 +35,17 @@ func (c *testCase) warnOfCallErrors(t *testing.T, rec *recording) {
 
 func (rec *recording) warnOf(name scenarios.Warning, stage tally.Stage, e warning.CallError) {
 	o := rec.outcome
-	incident := e.Incident(o.Timeline)
+	incident, line := e.Incident(o.Timeline), ""
 	if i := slices.IndexFunc(o.Calls.Errors, func(listed tally.Error) bool {
 		return listed.Stage == stage && listed.Kind == lockcode.KindOf(e.Return.Error) && listed.File != ""
 	}); i >= 0 {
-		incident.Text += " (" + lockcode.Site(runtime.Frame{File: o.Calls.Errors[i].File, Line: o.Calls.Errors[i].Line}) + ")"
+		line = " (" + lockcode.Site(runtime.Frame{File: o.Calls.Errors[i].File, Line: o.Calls.Errors[i].Line}) + ")"
 	}
+	if o.WarnedErrors == nil {
+		o.WarnedErrors = map[scenarios.Warning]string{}
+	}
+	o.WarnedErrors[name] = lockcode.KindOf(e.Return.Error) + line
+	incident.Text += line
 	rec.raise(name, incident, incident.Text)
 }
 

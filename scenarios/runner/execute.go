@@ -3,6 +3,7 @@ package runner
 import (
 	"cmp"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -58,7 +59,8 @@ type run struct {
 	progress progress
 	exposed  exposure
 	runaway  runaway
-	spun     bool // a client has been slowed down outside of a wait
+	faulted  atomic.Bool // the history has a fault
+	spun     bool        // a client has been slowed down outside of a wait
 	// dials counts those of each machine since a server last replied to it.
 	dials map[*sim.Node]int
 	// idleRequests are the latest that were sent outside of calls and holds.
@@ -83,6 +85,8 @@ type recording struct {
 	recovery   recovery
 	gap        gap
 	steps      int // the simulator's events
+	// hindered are the machines with an open call that a fault still affected at the end.
+	hindered []string
 	// blockedLoop is nil unless a guest's event loop was blocked.
 	blockedLoop *sim.BlockedLoop
 	// oversleptAt is when a waiter of the workload last began to oversleep.

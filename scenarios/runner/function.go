@@ -78,7 +78,7 @@ func forFunction(entry *impl.Entry) policy {
 	p.learn, p.afterwards = (*testCase).learnApplication, (*run).auditApplication
 	p.report, p.options = (*run).reportCalls, declared.OptionsOf(entry.Guarantees.Job)
 	p.explains = func(*scenarios.Scenario) bool { return false }
-	p.cancel, p.drains, p.ownKeys = (*run).cancelFunction, false, true
+	p.cancel, p.drains, p.ownKeys, p.mustReturn = (*run).cancelFunction, false, true, nil
 	return p
 }
 
@@ -105,6 +105,7 @@ func (c *client) callFunction(call *functionCall, begun, ended func()) {
 	if done(); c.stopped() {
 		return
 	}
+	c.noteRuntimeError(err)
 	returned := history.Event{Type: history.Info, F: history.Return}
 	if err != nil {
 		returned.Error = oneLineText(err)

@@ -27,6 +27,7 @@ func forJob(entry *impl.Entry) policy {
 		}
 		h.Checks.FailsOpen = job.FailsOpen
 	}
+	p.mustReturn = func(openCall) bool { return true }
 	p.oneWaiter, p.sharesHandle, p.asserts = true, true, p.options.Invariant
 	if p.callOf = standIn.latestCall; p.options.Concurrent {
 		p.callOf = standIn.concurrentCall

@@ -37,6 +37,7 @@ func (c *client) noteLockError(stage tally.Stage, err error) {
 		errors.Is(err, impl.ErrLost) {
 		return
 	}
+	c.noteRuntimeError(err)
 	// A re-entry may fail because the outer hold is over, which is no refusal.
 	undeclared := stage == tally.InAcquire && c.depth == 0 && c.traits().Taken
 	c.do(func() {

@@ -48,6 +48,8 @@ type policy struct {
 	// learn finds the lock's footprint before the run. afterwards goes on when the workload is over.
 	learn      func(c *testCase, t *testing.T) error
 	afterwards func(r *run)
+	// mustReturn selects the open calls that a run waits for then; nil = none.
+	mustReturn func(openCall) bool
 	// report adds to the outcome what the ended world has left.
 	report func(*run, *sim.Result)
 	// entered is told of a successful acquire before it is counted, acquired when the engine records it.
@@ -95,7 +97,7 @@ func forLock(entry *impl.Entry) policy {
 // decodeRecords has a built-in lock checked by its data on the server, which takes the place of a footprint and shows
 // the bug patterns of its design. The workload assumes no deadline, since to state none is one of those bugs.
 func (p *policy) decodeRecords(entry *impl.Entry) {
-	p.watch, p.learn = watchRecords, learnNothing
+	p.watch, p.learn, p.mustReturn = watchRecords, learnNothing, nil
 	p.opaque, p.contain, p.abridges, p.leasesEnd = false, false, false, entry.Guarantees.Leased
 	p.entered, p.acquired = func(*client) {}, func(*client) {}
 	p.assume, p.contextEnd = assumeNothing, onReturn
@@ -114,6 +116,7 @@ func blackBox(entry *impl.Entry) policy {
 		report:     (*run).reportLeaks,
 		learn:      (*testCase).learn,
 		afterwards: (*run).checkRecovery,
+		mustReturn: isNoAcquire,
 		entered:    (*client).noteEndedLevels,
 		acquired:   (*client).noteToken,
 		assume:     (*client).assumeLease, contextEnd: beforeRelease,

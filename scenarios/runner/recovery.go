@@ -28,6 +28,7 @@ func (r *run) checkRecovery() {
 	}
 	result := &r.recording.recovery
 	if result.leftOut = r.unprobeable(); result.leftOut != "" {
+		r.awaitOpenCalls()
 		return
 	}
 	r.seal()
@@ -61,6 +62,9 @@ func (r *run) unprobeable() string {
 
 // seal ends what a run reports of its workload.
 func (r *run) seal() {
+	if r.recording.recovery.begun {
+		return
+	}
 	r.world.Seal(r.recordsRecovery)
 	r.recording.recovery.begun, r.recording.recovery.recorded = true, r.recordsRecovery
 	if r.recorder.log.Keeps, r.recorder.closed = false, !r.recordsRecovery; !r.recordsRecovery {

@@ -139,6 +139,8 @@ type Outcome struct {
 	Warnings map[scenarios.Warning]string `json:",omitempty"`
 	// Incidents has the events of those warnings that a counterexample can show.
 	Incidents map[scenarios.Warning]checker.Violation `json:",omitempty"`
+	// WarnedErrors has the error that a warning is about, as its kind and its line.
+	WarnedErrors map[scenarios.Warning]string `json:",omitempty"`
 	// Output is what a user-supplied lock logged and printed, in the instrumented build and with a full trace.
 	Output []sim.Output
 	// Calls counts how those of a job or a leader loop ended; nil for a lock.

@@ -65,6 +65,7 @@ func (r *run) struck(index int, fault faults.Fault, machine string) {
 		r.setup.Plan = slices.Clone(r.setup.Plan)
 		r.setup.Plan[index], r.recorder.history.Header.Plan[index] = fault, fault.String()
 	}
+	r.faulted.Store(true)
 	r.recorder.fault(index, r.resolved(fault), machine)
 	r.observer.Struck(index, r.resolved(fault), machine)
 	r.noteInjected(fault)

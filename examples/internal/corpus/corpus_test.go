@@ -147,7 +147,8 @@ func (r row) otherWarnings(res *result) []scenarios.Warning {
 // strictWarnings are those that "all" stands for, and the newer ones that no quiet design has.
 func strictWarnings() []scenarios.Warning {
 	all, _ := scenarios.ParseWarnings(
-		"all, interleaving-error, error-after-work, endless-renewal, missed-timeout, expired-grant, needless-refusal")
+		"all, interleaving-error, error-after-work, endless-renewal, missed-timeout, expired-grant, needless-refusal, " +
+			"stopped-work")
 	return all
 }
 

@@ -9,8 +9,13 @@ import (
 // ErrNotExtended is the refusal of an extension in a language whose locks return false for that.
 var ErrNotExtended = errors.New("extend returned false")
 
-// ErrorSink is a StandIn that is told of an error which has ended a background task, and which no call returns.
-type ErrorSink interface{ Raised(err error) }
+// ErrorSink is a StandIn that is told of a guest's errors.
+type ErrorSink interface {
+	// Raised is for one that has ended a background task, and which no call returns.
+	Raised(err error)
+	// Misused is for a programming error that a client library has raised, and that is about to end a call.
+	Misused(message, stack string)
+}
 
 // Option is the name of a field of a declaration, as an argument of BadTime.
 type Option string

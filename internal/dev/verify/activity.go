@@ -24,6 +24,22 @@ func (c claim) wroteInVain() bool { return c.To > 0 && c.log.DeadWrites[c.Member
 
 func (c claim) starved() bool { return slices.ContainsFunc(c.log.BlockedLoops, c.beginsPeriod) }
 
+func (c claim) noSession() bool {
+	return c.any(func(e *evidence.Entry) bool {
+		return e.Kind == evidence.Expired && e.Client == c.Member && e.Time == c.From
+	}) && !c.any(func(e *evidence.Entry) bool {
+		return e.Kind == evidence.Executed && e.Client == c.Member && e.Error != "SessionExpired" && c.From < e.Time &&
+			e.Time < c.To
+	})
+}
+
+func (c claim) oldToken() bool {
+	return c.by.Client == c.request.Client && c.by.Call != c.request.Call && c.made.After != nil &&
+		slices.ContainsFunc(c.request.Args[1:], func(arg string) bool {
+			return arg != c.key && slices.Contains(c.by.Args[1:], arg)
+		})
+}
+
 func (c claim) beginsPeriod(p evidence.Period) bool {
 	return p.Machine == c.Member && p.From == c.From && c.From <= c.To && (p.To == 0 || p.To >= c.To)
 }

@@ -233,6 +233,8 @@ var checks = map[cause.Fact]func(claim) bool{
 	cause.Disconnected: claim.disconnected,
 	cause.WroteInVain:  claim.wroteInVain,
 	cause.Starved:      claim.starved,
+	cause.NoSession:    claim.noSession,
+	cause.OldToken:     claim.oldToken,
 
 	cause.NeverRenewed: func(c claim) bool { return c.Header.Renews && !c.any(c.renews) },
 	cause.NoRenewal:    func(c claim) bool { return !c.renewedBefore(c.To) && c.hold().End == c.To },

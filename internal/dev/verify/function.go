@@ -23,6 +23,11 @@ var functionChecks = map[cause.Fact]func(claim) bool{
 	cause.WorkEnded: func(c claim) bool { return c.Event.F == history.Release && c.Event.Command != "" },
 	cause.CallEnded: func(c claim) bool { return c.Event.F == history.Return },
 	cause.Skipped:   claim.skipped,
+	cause.NotReturned: func(c claim) bool {
+		return c.Event.Type == history.Invoke && c.event(func(e *history.Event) bool {
+			return e.Process == c.Event.Process && e.F == c.Event.F && e.Index > c.Event.Index
+		}) == nil
+	},
 	cause.SkippedDue: func(c claim) bool {
 		period := c.Event.Clock.Truncate(c.Header.Job.Every)
 		return c.skipped() && c.event(func(e *history.Event) bool {

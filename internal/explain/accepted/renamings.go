@@ -18,6 +18,10 @@ const sameName = "="
 // leaves no trace in the rules. The rows of a release also apply to the names that later ones have given.
 var renamings = [...][]renaming{
 	withNeeds: {
+		// These lasted until 006e92f2.
+		{"unknown", "stuck/open/*", always},
+		{"errors/needless/acquire", "errors/handle/failed-release", cites(cause.OldToken)},
+
 		// These lasted until 3066aaff, which guessed what a client was doing.
 		{formerWaitNames, "stuck/asleep/no-reply", not(droppedOneMessage)},
 		{formerWaitNames, "stuck/asleep/no-connection", always},

@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"runtime"
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -37,12 +38,20 @@ func AbortStack(abort *history.Event) (stack []evidence.Frame) {
 	return stack
 }
 
+// AbortLine is the line to look at. A lock may be an installed library, but an application only calls such code.
+func AbortLine(h *history.History, abort *history.Event) evidence.Frame {
+	own := slices.DeleteFunc(lockcode.Parse(abort.Value), func(f runtime.Frame) bool { return !lockcode.Owns(f) })
+	if h.Header.Function() == "" {
+		own = own[:min(len(own), 1)]
+	}
+	f := lockcode.Blame(own)
+	return evidence.Frame{File: f.File, Line: f.Line, Function: f.Function}
+}
+
 // aborted cites a failure of the lock's code, with the open call whose method is on its stack.
 func (a *analysis) aborted(abort *history.Event) []Clause {
 	c, stack := Clause{Fact: Aborted, Event: abort, Role: ledger.Background}, AbortStack(abort)
-	if len(stack) > 0 {
-		c.Source = stack[0]
-	}
+	c.Source = AbortLine(a.History, abort)
 	for op := range a.Calls() {
 		call := a.Invocation(op)
 		method := a.Log.Methods[ledger.Method(call, a.Log)].Function

@@ -14,7 +14,18 @@ const (
 	Disconnected Fact = "disconnected"  // a connection failed at From, and none worked since; Request tried to make one
 	WroteInVain  Fact = "wrote-in-vain" // it wrote to a broken connection on which a write had failed before
 	Starved      Fact = "starved"       // since From, the code at Source blocked an event loop that had other tasks
+	NoSession    Fact = "no-session"    // its ZooKeeper session expired at From, and it had used no other since
 )
+
+// withoutSession explains why a machine sent no request, if it had no session. It is nil otherwise.
+func (a *analysis) withoutSession(machine string, at time.Duration) []Clause {
+	for _, p := range a.Log.Sessionless {
+		if p.Covers(machine, at) {
+			return []Clause{{Fact: NoSession, Member: machine, From: p.From, To: at}}
+		}
+	}
+	return nil
+}
 
 // activity says what kept a machine from sending in a period, after a request that may be nil. It is nil if nothing on
 // record did.

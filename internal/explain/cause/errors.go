@@ -83,7 +83,28 @@ func (a *analysis) brokenHandle(latest int) (clauses []Clause) {
 	}
 	again := a.about(FailedAgain, latest)
 	again.Count = len(failed) - 1
-	return slices.Concat(clauses, []Clause{a.about(Returned, op), again}, a.failure(latest))
+	return slices.Concat(clauses, []Clause{a.about(Returned, op), again}, a.failure(latest), a.oldToken(won, latest))
+}
+
+// OldToken says that Request presented the token of Value, which an earlier acquire of its handle had written.
+const OldToken Fact = "old-token"
+
+// oldToken finds that a call has gone on with the hold that an acquire had won, and has made no new attempt.
+func (a *analysis) oldToken(won, op int) []Clause {
+	last := ledger.Last(a.Requests(op))
+	if won == none || last == nil || last.Error != "" || !last.Answered(a.Result(op).Time) {
+		return nil
+	}
+	for _, e := range a.Requests(won) {
+		for _, v := range e.Versions {
+			if v.Exists() && a.Presents(last, v) != "" && a.Source(last) != a.Source(e) {
+				c := a.of(OldToken, last)
+				c.Value = v
+				return []Clause{c}
+			}
+		}
+	}
+	return nil
 }
 
 // failure says what a failed call had last heard. If it sent nothing, it adds what its client was doing.
@@ -92,7 +113,8 @@ func (a *analysis) failure(op int) []Clause {
 	if !a.has(clauses, Silent) {
 		return clauses
 	}
-	return append(clauses, a.activity(call.Node, nil, call.Time, a.Result(op).Time)...)
+	end := a.Result(op).Time
+	return slices.Concat(clauses, a.activity(call.Node, nil, call.Time, end), a.withoutSession(call.Node, end))
 }
 
 // metFault reports whether a fault can have made a call fail. One that sends nothing cannot notice the faults of other

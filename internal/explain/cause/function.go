@@ -44,6 +44,12 @@ func (a *analysis) functionFacts() []Clause {
 		return a.leftBehind()
 	case checker.KindNoWork, checker.KindNoDuty:
 		return a.first(a.obstacle, a.idleMachines, a.lateDuty, a.takenForNobody)
+	case checker.KindPending:
+		return a.endlessCall()
+	case checker.KindStoppedWork:
+		return a.stoppedWork()
+	case checker.KindNeedlessError:
+		return a.failedCall()
 	case checker.KindTurns, checker.KindLeaderChanged:
 		return a.leaderChanged()
 	case checker.KindDutyAfterStop:
@@ -333,15 +339,24 @@ func (a *analysis) idleMachines() (clauses []Clause) {
 		} else if !a.lasts(c.From, c.To) {
 			return []Clause{a.replied(sent, a.v.To)}
 		}
-		if clauses = append(clauses, c); sent != nil && !sent.Answered(a.v.To) {
-			clauses = append(clauses, a.replied(sent, a.v.To))
-		}
-		clauses = append(clauses, a.activity(last.Node, sent, c.From, max(c.From, a.at))...)
+		clauses = append(append(clauses, c), a.whySilent(c, sent)...)
 		if ended := a.latest(process, last.Index, endsWork); ended != nil && ended.Command != "" {
 			clauses = append(clauses, Clause{Fact: WorkEnded, Event: ended})
 		}
 	}
 	return clauses
+}
+
+// whySilent says what kept the machine of a SentNothing from sending after a request, which may be nil.
+func (a *analysis) whySilent(silence Clause, last *ledger.Entry) (clauses []Clause) {
+	machine, at := silence.Event.Node, max(silence.From, a.at)
+	if expired := a.withoutSession(machine, at); expired != nil {
+		return expired
+	}
+	if last != nil && !last.Answered(a.v.To) {
+		clauses = []Clause{a.replied(last, a.v.To)}
+	}
+	return append(clauses, a.activity(machine, last, silence.From, at)...)
 }
 
 func endsWork(e *history.Event) bool { return e.F == history.Release && e.Type == history.Invoke }

@@ -130,6 +130,10 @@ var overlapRows = []*Kind{
 
 // waitRows: the lock is free, and no waiter takes it.
 var waitRows = []*Kind{
+	row("stuck/open/polling", "a call keeps sending requests and never returns, although nothing is in its way",
+		has(NotReturned), has(Repeated)),
+	row("stuck/open/silent", "a call waits in silence and never returns, although nothing is in its way",
+		has(NotReturned)),
 	row("stuck/asleep/no-reply", "a call keeps waiting for a reply that was lost",
 		has(Silent), has(Hung), has(Replied)).
 		or(has(Silent), has(Replied, givenUp), lacks(Disconnected), lacks(Gone), lacks(Returned), lacks(Faulted)),
@@ -159,8 +163,9 @@ var waitRows = []*Kind{
 
 // callRows: a call fails, or gives a wrong result.
 var callRows = []*Kind{
-	row("errors/handle/failed-release", "a release fails, and the handle's later calls fail without a request",
-		has(Returned, by(ledger.Release)), has(FailedAgain), has(Silent), lacks(SessionExpired)),
+	row("errors/handle/failed-release", "a release fails, and leaves the handle unusable",
+		has(Returned, by(ledger.Release)), has(FailedAgain), has(Silent), lacks(SessionExpired)).
+		or(has(Returned, by(ledger.Release)), has(FailedAgain), has(OldToken), lacks(Expired)),
 	row("errors/handle/lost-hold", "after losing a hold or its session, the handle only returns errors",
 		has(Returned), has(FailedAgain), has(SessionExpired)).or(has(Returned), has(FailedAgain), has(Expired)),
 	row("errors/handle/failed-acquire", "the acquires of a handle keep failing, and send no request",

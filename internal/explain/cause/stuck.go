@@ -14,6 +14,9 @@ func (a *analysis) stuck() []Clause {
 	if a.v.Kind != checker.KindStuck && a.v.Kind != checker.KindPending {
 		a.v.Processes = a.waiters() // the violation names who left something behind
 	}
+	if endless := a.endlessCall(); endless != nil {
+		return a.first(a.endlessRelease, func() []Clause { return endless })
+	}
 	if a.Mutex && slices.ContainsFunc(a.holds, func(h checker.Claim) bool { return h.Start <= a.at && a.at < h.End }) {
 		return a.first(a.endlessRelease, a.unanswered, a.takenForNobody)
 	}

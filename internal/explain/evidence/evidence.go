@@ -57,6 +57,8 @@ type Log struct {
 	DeadWrites map[string]time.Duration `json:",omitempty"`
 	// Outages last from the failure of a machine's connection until a server's next message reaches the machine.
 	Outages Periods `json:",omitempty"`
+	// Sessionless last from the expiry of a machine's ZooKeeper session until the machine uses another one.
+	Sessionless Periods `json:",omitempty"`
 	// BlockedLoops are the times in which code blocked an event loop that had other tasks or timers.
 	BlockedLoops Periods `json:",omitempty"`
 	// Methods says where the lock's Lock, Unlock and so on are defined.

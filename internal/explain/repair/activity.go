@@ -10,6 +10,8 @@ import (
 func byActivity(disconnected string, silent ...step) []step {
 	return append([]step{
 		given(cites(cause.Starved), unblockTheLoop),
+		given(cites(cause.NoSession), "Create a new ZooKeeper client when the session has expired. Every call of the "+
+			"old one fails from then on."),
 		given(cites(cause.WroteInVain), replaceTheConnection),
 		given(hungUntilTimeout, "The client waits too long for a lost reply. Set its timeout well below the lease."),
 		given(cites(cause.Hung), "Give the client a timeout for connecting and for each request, well below the lease. "+

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
@@ -46,6 +47,11 @@ func releaseOnlyRead(f cause.Facts) bool {
 func releasedAfterFault(f cause.Facts) bool {
 	c := f.Find(cause.LetGo)
 	return c != nil && f.FaultBy(c.Request.Sent)
+}
+
+func panicsWithoutFault(f cause.Facts) bool {
+	c := f.Find(cause.Aborted)
+	return c != nil && c.Event.Command == lockcode.Panic && !f.FaultBy(c.Event.Time)
 }
 
 // neverAsked is true if a handle has failed from its first call on, and none of its calls has sent a request.

@@ -73,7 +73,12 @@ var callRepairs = []Repair{
 	},
 	{
 		"code/panic/* code/failed/exit",
-		only("Handle the error at the cited line, also in timers and background tasks, and return it to the caller."),
+		[]step{
+			given(panicsWithoutFault, "Correct the code at the cited line, which fails without any fault. Catching the "+
+				"error would only hide the mistake, unless it is an expected result such as a refusal."),
+			otherwise("Handle the error at the cited line, also in timers and background tasks, and return it to the " +
+				"caller."),
+		},
 		"Any request can fail or find its key gone, and an error that nothing handles ends the process.",
 	},
 	{

@@ -5,7 +5,7 @@ import "github.com/picklock-dev/picklock/internal/explain/cause"
 // waitRepairs are about waiters that do not get a free lock.
 var waitRepairs = []Repair{
 	{
-		"stuck/asleep/no-reply hung-call",
+		"stuck/asleep/no-reply",
 		byActivity(reconnectToAcquire,
 			on(waitEnded, "The client gives the request up, and the call sends no other. Return that error, or make the "+
 				"next attempt on a new connection."),
@@ -17,6 +17,17 @@ var waitRepairs = []Repair{
 		"stuck/asleep/no-connection",
 		byActivity(reconnectToAcquire, otherwise(reconnectToAcquire)),
 		"A connection that has failed stays unusable, and not every client library replaces it.",
+	},
+	{
+		"stuck/open/polling",
+		only("Check in each round that the wait can still end: that the call's place in the queue, or the holder that " +
+			"it waits for, is still there. If not, start again or return."),
+		"What a call waits for can expire, fail or be removed, and a loop without a limit then never ends.",
+	},
+	{
+		"stuck/open/silent",
+		only("Give the wait a timeout, and then check again or return."),
+		"The event that would end the wait can have passed already, or never come.",
 	},
 	{
 		"stuck/asleep/session",

@@ -9,9 +9,20 @@ var warningRepairs = []Repair{
 		"The caller takes the error for a failure, and repeats work that is complete.",
 	},
 	{
+		"stopped-work",
+		only("Renew the lock while the work runs, or make the lease and the job's timeout longer than the work. If the " +
+			"work never takes that long, declare a shorter longest time."),
+		"Each attempt is stopped at the same point, so work of that length is never completed.",
+	},
+	{
+		"hung-call",
+		only("Give the client a timeout for connecting and for each request, and give the wait for the lock a limit."),
+		"A request or a reply can be lost without any error, and many clients wait for ever by default.",
+	},
+	{
 		"interleaving-error",
-		only("Read the state again before raising the error, or read it in one atomic request: another call can " +
-			"finish between two reads."),
+		only("Another call can change the state between two requests. Expect that at the cited request: handle its " +
+			"error as a refusal, read the state again, or decide in one atomic request."),
 		"The call succeeds before, during and after another one, and fails only if that one moves on between two of " +
 			"its steps.",
 	},

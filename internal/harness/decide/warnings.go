@@ -36,7 +36,7 @@ var (
 	// These warnings have an incident, and so do those of the checker's limitations.
 	alwaysShown = []scenarios.Warning{
 		scenarios.InterleavingError, scenarios.ErrorAfterWork, scenarios.StaleSession, scenarios.EndlessRenewal,
-		scenarios.ExpiredGrant, scenarios.NeedlessRefusal,
+		scenarios.ExpiredGrant, scenarios.NeedlessRefusal, scenarios.StoppedWork,
 	}
 	shownOnRequest = []scenarios.Warning{
 		scenarios.Leftover, scenarios.SkippedRelease, scenarios.MissedTimeout, scenarios.SequenceOverflow,
@@ -65,11 +65,32 @@ func AlwaysShown(name string) bool { return slices.Contains(alwaysShown, scenari
 func warnings(rows []*campaign.Row) (all []Warning) {
 	for _, w := range campaign.Warnings(rows) {
 		if !w.Row.Fails(w.Name) && !w.Row.Accepts(string(w.Name)) {
-			all = append(all, warningOf(Of(rows, w.Row.Implementation), w.Name))
+			own := Of(rows, w.Row.Implementation)
+			all = append(all, byError(own, warningOf(own, w.Name))...)
 		}
 	}
 	rankWarnings(all)
 	return all
+}
+
+// byError divides a warning that is about several errors, since each needs a fix of its own.
+func byError(rows []*campaign.Row, whole Warning) (parts []Warning) {
+	listed := map[string]bool{}
+	for _, row := range rows {
+		for _, seen := range row.Warnings {
+			for _, e := range seen.Errors {
+				if string(seen.Name) == whole.Name && !listed[e.Error] {
+					part := whole
+					part.Part, part.Row, part.Seed, part.About = len(parts)+1, row, e.Seed, e.Text
+					parts, listed[e.Error] = append(parts, part), true
+				}
+			}
+		}
+	}
+	if len(parts) < 2 {
+		return []Warning{whole}
+	}
+	return parts
 }
 
 func rankWarnings(all []Warning) {

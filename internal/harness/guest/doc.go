@@ -74,6 +74,7 @@
 //	                              and NAME=true for its properties that are true
 //	raised CALL <TEXT> <STACK>    the exception with which a constructor, job or loop is about to return, followed by
 //	                              "; caused by ..." for each cause. CALL 0 is a background task that has died of it
+//	misused 0 <TEXT> <STACK>      a call is about to return with a programming error that a client library has raised
 //	until CALL SPAN               the hold of this call ends SPAN from now
 //	token CALL NUMBER
 //	lost CALL

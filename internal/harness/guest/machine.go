@@ -221,6 +221,8 @@ func (m *machine) perform(a *action, now time.Time) {
 		m.noteEventLoop(a)
 	case "raised":
 		m.raised(a)
+	case "misused":
+		m.errors.Misused(a.text, a.detail)
 	case "log":
 		m.process.Print(a.text)
 	case "abort":

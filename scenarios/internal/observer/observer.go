@@ -29,20 +29,21 @@ type Observer struct {
 	world   *sim.World
 	history *history.History
 
-	servers    map[string]server
-	entries    []*entry
-	conns      map[uint64]*conn // of clients to servers
-	strikes    []strike
-	outages    evidence.Periods
-	failovers  []evidence.Failover
-	stores     map[string]store
-	sessions   map[int64]*conn         // the latest connection of each ZooKeeper session
-	sites      map[*runtime.Frame]site // by the first frame of a stack
-	libraries  []string                // see noteLibrary
-	background []evidence.Goroutine
-	spawned    bool
-	looks      int // for a spawned goroutine
-	ended      bool
+	servers     map[string]server
+	entries     []*entry
+	conns       map[uint64]*conn // of clients to servers
+	strikes     []strike
+	outages     evidence.Periods
+	sessionless evidence.Periods
+	failovers   []evidence.Failover
+	stores      map[string]store
+	sessions    map[int64]*conn         // the latest connection of each ZooKeeper session
+	sites       map[*runtime.Frame]site // by the first frame of a stack
+	libraries   []string                // see noteLibrary
+	background  []evidence.Goroutine
+	spawned     bool
+	looks       int // for a spawned goroutine
+	ended       bool
 
 	keys     keyNames
 	asking   asking
@@ -273,7 +274,7 @@ func (o *Observer) Finish() *evidence.Log {
 	o.entries = slices.DeleteFunc(o.entries, o.asking.hides)
 	o.ended = true
 	return &evidence.Log{
-		Outages: o.outages,
+		Outages: o.outages, Sessionless: o.sessionless,
 		Entries: finished(o.entries), Handshakes: finished(handshakes), Failovers: o.failovers, Libraries: o.libraries,
 		Blocked: o.blocked(), Background: o.background, Spawned: o.spawned, Qualified: o.keys.qualified(),
 		Disconnects: o.disconnects,

@@ -42,6 +42,9 @@ func (s *zooKeeperServer) request(x zookeeper.Executed, before int64) {
 	c := s.conns[x.Conn]
 	if c != nil && x.Session != 0 {
 		s.sessions[x.Session] = c
+		if x.Failure() == zookeeper.OK {
+			s.sessionless.End(c.client, s.world.Now())
+		}
 	}
 	switch op := x.Op.String(); {
 	case x.Again:
@@ -56,6 +59,9 @@ func (s *zooKeeperServer) request(x zookeeper.Executed, before int64) {
 		if owner := s.sessions[x.Session]; owner != nil {
 			node := s.world.Node(owner.client)
 			e.Client, e.Orphaned = owner.client, node.Crashed() || node.Process() != owner.process
+			if !e.Orphaned {
+				s.sessionless.Begin(evidence.Period{Machine: owner.client, From: s.world.Now()})
+			}
 		}
 		s.entries = append(s.entries, e)
 	case c == nil || s.world.Now() < 0:

@@ -58,7 +58,7 @@ type Call struct {
 	Requests, Own int64
 	// Winner is the place of the last of them that changed the server's data.
 	Winner int64
-	// Answered says that the latest reply to one of them was no error of Redis.
+	// Answered says that the latest reply to one of them was no failure.
 	Answered bool
 	// Lease is also for the goroutine of the thread.
 	Lease Lease

@@ -146,6 +146,13 @@ func (t *Traffic) Broken(conn uint64) {
 	delete(t.pending, conn)
 }
 
+// AwaitsLostReply reports whether a request of a machine is overdue, and has ended in neither a reply nor an error.
+func (t *Traffic) AwaitsLostReply(machine string) bool {
+	return slices.ContainsFunc(t.recent[machine], func(x *exchange) bool {
+		return x.Ended == 0 && !x.waiting() && t.now()-x.Sent > t.RoundTrip
+	})
+}
+
 // Watch collects the requests of a machine.
 type Watch struct {
 	machine            string

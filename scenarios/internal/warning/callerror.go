@@ -2,6 +2,7 @@ package warning
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -30,12 +31,13 @@ func (c *JobCall) Took() time.Duration { return c.Return.Time - c.Begin.Time }
 type CallError struct {
 	*JobCall
 
-	// Earlier are the calls that had returned before it, in that order. Rivals are those of them that overlapped it.
+	// Earlier are the calls that had returned before it, in that order, and then the one that was still open. Rivals are
+	// those of them that overlapped it.
 	Earlier, Rivals []*JobCall
 }
 
 // CallErrors lists the errors that came after completed work, and those that an interleaving may have caused. An error
-// while another call is under way is not among the latter: that call may have the lock, so it can be a refusal.
+// while several other calls are under way is not among the latter: it can be the refusal of a full queue.
 func CallErrors(h *history.History) (afterWork, raced []CallError) {
 	open, returned := map[int64]*JobCall{}, []*JobCall(nil)
 	for i := range impact.First(h) {
@@ -53,11 +55,11 @@ func CallErrors(h *history.History) (afterWork, raced []CallError) {
 		case e.F == history.Return:
 			delete(open, e.CallID)
 			c.Return = e
-			first := slices.IndexFunc(returned, func(other *JobCall) bool { return other.Return.Index > c.Begin.Index })
 			if e.Error != "" && c.Done != nil {
 				afterWork = append(afterWork, CallError{JobCall: c})
-			} else if e.Error != "" && !c.worked && len(open) == 0 && first >= 0 {
-				raced = append(raced, CallError{c, returned, returned[first:]})
+			} else if e.Error != "" && !c.worked && len(open) <= 1 {
+				earlier := slices.AppendSeq(slices.Clip(returned), maps.Values(open)) // order-free: there is at most one
+				raced = append(raced, withRivals(c, earlier)...)
 			}
 			returned = append(returned, c)
 		}
@@ -65,11 +67,25 @@ func CallErrors(h *history.History) (afterWork, raced []CallError) {
 	return afterWork, raced
 }
 
+// withRivals is nil if none of the earlier calls overlapped the one that has failed.
+func withRivals(c *JobCall, earlier []*JobCall) []CallError {
+	first := slices.IndexFunc(earlier, func(other *JobCall) bool {
+		return other.Return == nil || other.Return.Index > c.Begin.Index
+	})
+	if first < 0 {
+		return nil
+	}
+	return []CallError{{c, earlier, earlier[first:]}}
+}
+
 // Incident describes the error in the form from which a counterexample is told.
 func (c CallError) Incident(tl *checker.Timeline) checker.Violation {
 	v := checker.Violation{Kind: checker.KindNeedlessError, Key: tl.Header.Lock, From: c.Return.Time, To: c.Return.Time}
 	for _, call := range append([]*JobCall{c.JobCall}, c.Rivals...) {
-		v.Events = append(v.Events, call.Begin.Index, call.Return.Index)
+		v.Events = append(v.Events, call.Begin.Index)
+		if call.Return != nil && call.Return.Index <= c.Return.Index {
+			v.Events = append(v.Events, call.Return.Index)
+		}
 		v.Processes, v.Nodes = append(v.Processes, call.Begin.Process), append(v.Nodes, call.Begin.Node)
 	}
 	if c.Done != nil {

@@ -2,6 +2,7 @@ package warning
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
@@ -21,10 +22,11 @@ func ofJob(r *Recording) []Finding {
 }
 
 // hungCall finds a call of a job that was still open at the end, although no fault was left and nobody had worked for
-// as long as the liveness bound.
+// as long as the liveness bound. It is for the calls that the checker cannot blame: they wait for a lost reply, or
+// the lock may be taken.
 func hungCall(r *Recording) (string, Site) {
 	last := r.first(history.WorkloadEnd)
-	if last < 0 || !r.faulty() {
+	if last < 0 {
 		return "", Site{}
 	}
 	var open []*history.Event // the invocations
@@ -49,8 +51,18 @@ func hungCall(r *Recording) (string, Site) {
 	if len(open) == 0 || len(working) > 0 || end-max(idle, open[0].Time) <= bound {
 		return "", Site{}
 	}
-	return fmt.Sprintf("a call of the job on %s had not returned %v after the faults were over; give its client a timeout",
-		open[0].Node, millis(end-r.Scenario.Heal)), Site{Call: open[0].Index, Client: open[0].Node, At: end - 1}
+	call := open[0]
+	text := fmt.Sprintf("a call of the job on %s had not returned %v after the faults were over", call.Node,
+		millis(end-r.Scenario.Heal))
+	switch {
+	case call.Endless:
+		text = fmt.Sprintf("a call of the job on %s never returned, although its requests were answered", call.Node)
+	case !r.faulty():
+		return "", Site{}
+	case slices.Contains(r.Hindered, call.Node):
+		text += "; give its client a timeout"
+	}
+	return text, Site{Call: call.Index, Client: call.Node, At: end - 1}
 }
 
 func dropProcess(events []*history.Event, process int) (rest []*history.Event) {

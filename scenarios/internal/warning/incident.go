@@ -23,6 +23,7 @@ var incidentFinders = []struct {
 	{scenarios.MissedTimeout, missedTimeout},
 	{scenarios.ExpiredGrant, expiredGrant},
 	{scenarios.NeedlessRefusal, needlessRefusal},
+	{scenarios.StoppedWork, stoppedWork},
 }
 
 // Incidents yields those warnings, for a user-supplied lock, job or loop.

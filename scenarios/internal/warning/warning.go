@@ -33,6 +33,8 @@ type Recording struct {
 	Leftovers []Leftover
 	// Overslept says that a waiter of the workload was made late, other than sparingly in a warning's own scenario.
 	Overslept bool
+	// Hindered are the machines with an open call that lacked a reply at the end, or had a dead connection.
+	Hindered []string
 	// BlockedLoop is nil unless a guest's event loop was blocked.
 	BlockedLoop *sim.BlockedLoop
 }

@@ -1,7 +1,7 @@
 // The user's lock objects, and the calls to them.
 import { ZOOKEEPER_PORT } from './addresses.mjs';
 import * as disk from './disk.mjs';
-import { abort, isDefect, report, textOf } from './errors.mjs';
+import { abort, isDefect, noteMisuse, report, textOf } from './errors.mjs';
 import { ask, decode, encode } from './host.mjs';
 import { machine, purpose } from './machine.mjs';
 import * as modules from './modules.mjs';
@@ -138,6 +138,7 @@ export async function invoke(id, [number, verb, wait, ...asked]) {
     finish(id, result || result === undefined || verb.endsWith('unlock') ? 'ok' : 'busy');
   } catch (/** @type {any} */ error) {
     if (isDefect(error)) return abort(error);
+    noteMisuse(error);
     const isCancelled = call.signal.aborted && error?.name === 'AbortError';
     if (!isCancelled && !(verb in METHODS)) report(id, error);
     finish(id, isCancelled ? 'cancelled' : 'error', textOf(error));

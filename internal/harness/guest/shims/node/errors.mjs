@@ -86,6 +86,14 @@ export function isDefect(error) {
 }
 
 /**
+ * Reports a programming error that is not known as a defect, since a client library has raised it.
+ * @param {any} error
+ */
+export function noteMisuse(error) {
+  if (DEFECTS.includes(error?.name)) machine.send(`misused 0 ${fieldsOf(error)}`);
+}
+
+/**
  * Ends the run with a failure of the lock's code.
  * @param {any} error
  */

@@ -117,6 +117,8 @@ class Handle:
             if isinstance(error, SystemExit) or stacks.is_defect(error):
                 stacks.abort(error)
                 return
+            if call.method != "new":
+                stacks.note_misuse(error)
             cancelled = type(error).__name__ == "CancelledError"
             if call.method in ("new", "run", "lead") and not (cancelled and call.cancelled):
                 stacks.raised(call.number, error)

@@ -230,6 +230,13 @@ def is_defect(error: BaseException) -> bool:
     return next((is_own(path) for path in reversed(paths) if not _is_runtime(path)), True)
 
 
+def note_misuse(error: BaseException) -> None:
+    """Reports a programming error that is not known as a defect, since a client library has raised it."""
+    is_setup = isinstance(error, ImportError | SyntaxError) or _INERT.search(describe(error))
+    if isinstance(error, DEFECTS) and type(error).__module__ == "builtins" and not is_setup:
+        report("misused 0", explain(error), of_error(error))
+
+
 def report(action: str, text: str, stack: str) -> None:
     scheduler.machine.send(f"{action} {host.encode(text)} {host.encode(stack)}")
 

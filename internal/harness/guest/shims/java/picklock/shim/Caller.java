@@ -127,6 +127,9 @@ class Caller implements Machine {
                 Stacks.abort(error);
                 return;
             }
+            if (constructed) {
+                Stacks.noteMisuse(error);
+            }
             if ((!constructed || node.isApplication) && !(id == cancelled && Stacks.isInterrupt(error))) {
                 Stacks.raised(id, error);
             }

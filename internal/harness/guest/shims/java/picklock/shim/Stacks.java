@@ -191,6 +191,14 @@ final class Stacks {
                 && Arrays.stream(frames).filter(Stacks::isVisible).limit(1).allMatch(Stacks::isOwn);
     }
 
+    /** Reports a programming error that is not known as a defect, since a client library has thrown it. */
+    static void noteMisuse(Throwable error) {
+        if (DEFECTS.stream().anyMatch(kind -> kind.isInstance(error))) {
+            String stack = format(error.getStackTrace(), Stacks::isOwn);
+            Scheduler.node.send("misused 0 " + Host.encode(withCauses(error)) + " " + Host.encode(stack));
+        }
+    }
+
     /** Ends the run with a failure of the lock's code. */
     static void abort(Throwable thrown) {
         Throwable error = thrown instanceof ExceptionInInitializerError && thrown.getCause() != null

@@ -1,0 +1,81 @@
+package corpus
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"time"
+)
+
+// share has one caller do the work. The others wait until it has announced its success, or else do the work themselves.
+func (b *billing) share(ctx context.Context) error {
+	owner := rand.Text()
+	for {
+		mine, err := b.take(ctx, owner)
+		if err != nil {
+			return err
+		} else if mine {
+			break
+		}
+		if b.awaitAnnouncement(ctx) {
+			return nil
+		}
+	}
+	defer b.release(ctx, owner)
+	if err := b.m.Work(ctx); err != nil {
+		return err
+	}
+	return b.db.Set(ctx, "announcement", "done", jobLease/4).Err()
+}
+
+func (b *billing) awaitAnnouncement(ctx context.Context) bool {
+	if b.bug == "blocks for ever" {
+		return b.db.BLPop(ctx, 0, "announcements").Err() == nil
+	}
+	for b.db.Exists(ctx, "announcement").Val() == 0 {
+		time.Sleep(jobLease / 10)
+		if b.bug != "polls for ever" {
+			return false
+		}
+	}
+	return true
+}
+
+// rest keeps its call open for a long time after the release.
+func (b *billing) rest(ctx context.Context) error {
+	err := b.skip(ctx)
+	if b.led {
+		time.Sleep(200 * jobLease)
+	}
+	return err
+}
+
+// hurry limits the time for its work.
+func (b *billing) hurry(ctx context.Context) error {
+	limit := jobLease * 7 / 10
+	if b.bug == "allows too little time" {
+		limit = jobLease / 2
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	return b.skip(ctx)
+}
+
+// shielded returns a panic as an error, as the wrappers of many schedulers do.
+func (b *billing) shielded(ctx context.Context) (err error) {
+	defer func() {
+		if failure, isError := recover().(error); isError {
+			err = fmt.Errorf("the job has failed: %w", failure)
+		}
+	}()
+	var refusals map[string]int
+	if b.bug != "writes to a nil map" {
+		refusals = map[string]int{}
+	}
+	if b.db.Exists(ctx, b.key).Val() > 0 {
+		refusals[b.key]++
+		return errors.New("the lock is taken")
+	}
+	return b.skip(ctx)
+}
