@@ -2,13 +2,6 @@ package scenarios
 
 import "github.com/picklock-dev/picklock/impl"
 
-// MeasuredTiming is the Timing that sweep, envelope and compare give a scenario file:
-//   - TCP backs off and keeps connections alive as on Linux.
-//   - ZooKeeper has its usual sync limit, renews sessions and resumes as a real one does, and the seed draws the phase
-//     of its tick.
-//   - The run goes on until a client that still waits can be called stuck.
-const MeasuredTiming = 1
-
 // Measured returns a copy of the scenario as a measurement runs it.
 func (s *Scenario) Measured() *Scenario {
 	measured := *s

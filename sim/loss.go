@@ -77,7 +77,7 @@ func (w *World) sendPacket(m *Message) {
 func (e *end) resendLater(s *segment) {
 	w := e.node.world
 	w.tell(FatePacketLost, s.message)
-	s.resend = s.sent + nextRetransmission(s.message.kind, w.Now()-s.sent+1, s.timeout)
+	s.resend = s.sent + nextRetransmission(s.message.retransmittedAs(), w.Now()-s.sent+1, s.timeout)
 	w.Note(fmt.Sprintf("a packet from %s to %s is dropped", e.node.name, e.peer.node.name))
 	w.At(s.resend, func() {
 		switch {
@@ -93,6 +93,34 @@ func (e *end) resendLater(s *segment) {
 		}
 		e.forwardSegments()
 	})
+}
+
+// retransmittedAs is the kind whose timers apply to a dropped message. TCP resends no reset, but the peer resends the
+// packet that caused it, and gets another one. The reset of a crashed program stands for its FIN, which is resent.
+func (m *Message) retransmittedAs() messageKind {
+	refusesDial := m.kind == messageReset && m.Reply && !m.from.peer.opened
+	if refusesDial && m.from.node.world.config.StrictResends {
+		return messageOpen
+	}
+	return m.kind
+}
+
+// dropSegments ends the retransmissions of a machine that has lost its power.
+func (n *Node) dropSegments() {
+	w := n.world
+	for _, e := range w.retransmitting {
+		if e.node != n {
+			continue
+		}
+		for _, s := range e.segments {
+			s.dropped = false
+			w.drop(s.message, "its sender crashed")
+		}
+		period := &w.resends[len(w.resends)-1]
+		period.To, period.Closed = w.Now(), true
+		e.segments = nil
+	}
+	w.retransmitting = slices.DeleteFunc(w.retransmitting, func(e *end) bool { return e.node == n })
 }
 
 // forwardSegments lets those travel that are not behind a dropped one.

@@ -61,11 +61,13 @@ type Message struct {
 	lost      bool
 	reset     bool
 	vanished  bool   // see Vanish
+	abandoned bool   // its sender lost its power before resendAt
 	first     bool   // it begins the requests of its connection
 	numbered  bool   // Args, Reply and Number are set
 	asked     bool   // the taps have been asked at the point where it is
 	heldSince int64  // simulated time at which it was held back by a pause
 	cutSince  int64  // simulated time at which it was held back by a cut
+	resendAt  int64  // simulated time at which its sender resends it after that cut
 	cause     uint64 // entry of the trace
 	said      uint64 // see sum; 0 = not asked yet
 	command   string // see Command; "" = not asked yet
@@ -521,6 +523,10 @@ func (w *World) arrive(e event) {
 func (w *World) deliver(e event) {
 	m := e.message
 	to := m.from.peer
+	if m.abandoned {
+		w.drop(m, "its sender crashed")
+		return
+	}
 	if to.node.defers(e) {
 		return
 	}

@@ -220,6 +220,8 @@ func (n *Node) Crash(silent bool) {
 		for _, e := range ends {
 			n.world.transmitControl(e, messageReset)
 		}
+	} else if n.world.config.StrictResends {
+		n.endRetransmissions()
 	}
 	for _, e := range deferred {
 		n.world.discard(e)

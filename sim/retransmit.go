@@ -40,6 +40,35 @@ func awaitRetransmission(held []*Message) {
 			m.Lose(false)
 		}
 		m.Delay(next - waited)
+		for _, queued := range held {
+			if queued.from == m.from {
+				queued.resendAt = m.cutSince + int64(next)
+			}
+		}
+	}
+}
+
+// endRetransmissions drops what a machine that has lost its power had yet to resend. Without BackOff, a cut is a delay
+// in the network, and what it holds has left the machine.
+func (n *Node) endRetransmissions() {
+	w := n.world
+	n.dropSegments()
+	if !w.config.BackOff {
+		return
+	}
+	for _, l := range w.order {
+		if l.from != n {
+			continue
+		}
+		for _, m := range l.held {
+			w.drop(m, "its sender crashed")
+		}
+		l.held = nil
+	}
+	for _, e := range w.queue.heap {
+		if m := e.message; m != nil && m.From() == n && m.resendAt > max(w.now.Load(), 0) {
+			m.abandoned = true
+		}
 	}
 }
 

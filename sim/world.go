@@ -53,6 +53,9 @@ type Config struct {
 	BackOff bool
 	// ResendJitter has the seed draw the timers of BackOff, as it does after a dropped packet.
 	ResendJitter bool
+	// StrictResends has a silent crash end the retransmissions of its machine for good, and a dial whose refusal was
+	// dropped wait for its next SYN.
+	StrictResends bool
 	// SkipIdleRounds lets each Routine leave out rounds without an effect, and lets waiters oversleep although their
 	// reads are coalesced. That changes the hash of a long run.
 	SkipIdleRounds bool

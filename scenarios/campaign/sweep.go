@@ -223,7 +223,9 @@ func (s *Sweep) plan() (cells []sweepCell, err error) {
 			if err != nil {
 				return nil, err
 			}
-			if !s.GateView {
+			if s.GateView {
+				varied = varied.ForNewRun()
+			} else {
 				varied = varied.Measured()
 			}
 			setup := runner.Setup{Scenario: varied, Implementation: e.Implementation, Locks: s.Locks, Seed: 1}

@@ -125,6 +125,7 @@ func (r *run) execute(t *testing.T) *recording {
 		LinuxTCP: r.scenario.AsDeployed || measured, BackOff: r.scenario.RealTiming || measured,
 		LongestPoll: max(r.scenario.Lease, time.Second), OnDial: r.followRedials, ResendJitter: r.scenario.ResendJitter,
 		OnClockChange: r.readClock, SkipIdleRounds: !r.setup.AllIdleRounds,
+		StrictResends: r.scenario.Timing >= scenarios.LossTiming,
 	}
 	if r.explore(&config); r.schedule != nil {
 		config.Scheduler = r.schedule

@@ -169,7 +169,9 @@ func (e *Envelope) scenarioAt(values ...scenarios.Variation) (*scenarios.Scenari
 		}
 	}
 	s = s.Alone(e.Implementation)
-	if !e.GateView {
+	if e.GateView {
+		s = s.ForNewRun()
+	} else {
 		s = s.Measured()
 	}
 	err = runner.Check(runner.Setup{Scenario: s, Implementation: e.Implementation, Locks: e.Locks, Seed: 1})
