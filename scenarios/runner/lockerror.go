@@ -18,6 +18,7 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/warning"
 	"github.com/picklock-dev/picklock/sim"
+	"github.com/picklock-dev/picklock/sim/zookeeper"
 )
 
 // lockError is an error in which a call of a user-supplied lock ended, other than a declared refusal.
@@ -48,12 +49,19 @@ func (c *client) noteLockError(stage tally.Stage, err error) {
 	})
 }
 
-// noteReply tells a call whether the server's latest reply to it is an answer, and not an error of Redis.
+// noteReply tells a call whether the latest reply of the lock's servers to it is an answer, and not a failure. Reading
+// the time is no attempt to get the lock.
 func (r *run) noteReply(m *sim.Message) {
-	if !r.entry.Library || isHousekeeping(m) {
+	if !r.entry.Library || isHousekeeping(m) || m.Server().Name() == scenarios.TimeServerMachine {
 		return
 	}
-	if request := r.recorder.log.Arrived(m.Conn()); request.Place > 0 {
+	request := r.recorder.log.Arrived(m.Conn())
+	if request.Place == 0 {
+		return
+	}
+	if r.scenario.Server == scenarios.ZooKeeperMachine {
+		request.Call.Answered = !zookeeper.IsFailure(m.Payload())
+	} else {
 		request.Call.Answered = !bytes.HasPrefix(m.Payload(), []byte("-"))
 	}
 }
