@@ -318,7 +318,7 @@ func (s *sweep) finish(f *Figure, k *sweepKind) {
 	}
 	f.tell(s.tally)
 	f.warning = sentences(s.missingRuns(), s.missedFaults(), ofShares, s.shortWindows(checkOf(k.name)),
-		s.leniencyWarning(), f.warning)
+		s.leniencyWarning(), s.packetLossWarning(), f.warning)
 	f.flaws = s.flawWarning(k)
 }
 

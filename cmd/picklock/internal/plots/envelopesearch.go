@@ -81,12 +81,15 @@ func (e *envelopeCommand) bisect(cmd *cobra.Command, axis envelope.Axis) error {
 	}), cli.Exit(code))
 }
 
-// writeFigure says in the figure how the runs differ from those of compare.
+// writeFigure says in the figure how the runs differ from those of compare, and from a real network.
 func (e *envelopeCommand) writeFigure(out io.Writer, s *scenarios.Scenario, draw func() (*chart.Figure, error)) error {
 	figure, err := draw()
 	lock, _ := e.search.Locks.Lookup(e.search.Implementation) // the search has found it
 	if err == nil && trial.LacksResends(s, lock) {
 		figure = figure.WithRemark(chart.NoResendNote)
+	}
+	if err == nil && s.DropsPackets() {
+		figure = figure.WithWarning(chart.PacketLossWarning)
 	}
 	if err == nil && e.gateView {
 		table.Wrap(out, "", "", chart.GateViewWarning)
