@@ -38,3 +38,23 @@ func TestWarningsAreRanked(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestEachErrorIsAWarning(t *testing.T) {
+	row := func(errors ...campaign.WarnedError) *campaign.Row {
+		warned := campaign.Warned{
+			Name: scenarios.InterleavingError, Errors: errors,
+			Remarks: campaign.Remarks{Seeds: len(errors), First: []campaign.Remark{errors[0].Remark}},
+		}
+		return &campaign.Row{
+			Scenario: &scenarios.Scenario{}, Implementation: "mine",
+			Tally: campaign.Tally{Ran: 9, Warnings: []campaign.Warned{warned}},
+		}
+	}
+	in := func(seed uint64, kind string) campaign.WarnedError {
+		return campaign.WarnedError{Error: kind, Remark: campaign.Remark{Seed: seed}}
+	}
+	found := warnings([]*campaign.Row{row(in(2, "parent")), row(in(3, "parent"), in(5, "node"))})
+	if len(found) != 2 || found[0].Seed != 2 || found[1].Seed != 5 || found[0].Same(found[1].Defect) {
+		t.Errorf("got %+v, want different warnings for the seeds 2 and 5", found)
+	}
+}
