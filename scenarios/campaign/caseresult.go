@@ -43,11 +43,14 @@ func (row *Row) CaseResults() (results []CaseResult, edition int, complete bool)
 		return nil, 0, false
 	}
 	complete = e.Failure == "" || row.Crashes.Seeds > 0
-	for i, id := range e.Identities() {
+	identities := e.Identities()
+	for seed := range row.DefaultSeeds().All() {
+		_, ran := row.FirstPass[seed]
+		complete = complete && (ran || seed > uint64(len(identities)))
+	}
+	for i, id := range identities {
 		result, ran := row.FirstPass[uint64(i+1)]
-		if !ran && i < row.Scenario.Seeds {
-			complete = false
-		} else if ran && id.Step != "" {
+		if ran && id.Step != "" {
 			result.Step, result.Disturbance = id.Step, id.Disturbance
 			results = append(results, result)
 		}

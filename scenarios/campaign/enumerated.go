@@ -54,6 +54,22 @@ func (row *Row) enumeration() *plan.Enumeration {
 	return e
 }
 
+// DefaultSeeds are those that the row runs unless others are asked for. They differ from the scenario's if that has
+// more enumerated cases than its limit.
+func (row *Row) DefaultSeeds() scenarios.Seeds {
+	seeds := row.Scenario.DefaultSeeds(row.Expectation)
+	if e := row.enumeration(); e != nil {
+		return e.SeedsWithin(seeds.Len())
+	}
+	return seeds
+}
+
+// IsLateCase reports whether a default seed is one that the limit on enumerated cases left out up to 006e92f2.
+func (row *Row) IsLateCase(seed uint64) bool {
+	return row.Scenario.Cases == scenarios.Enumerated && seed > uint64(row.Scenario.Seeds) &&
+		slices.Equal(row.Seeds, row.DefaultSeeds())
+}
+
 // Gaps lists the steps and disturbances that have no result among the row's Cases.
 func (row *Row) Gaps() []gap.Gap {
 	e := row.enumeration()

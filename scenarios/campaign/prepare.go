@@ -65,7 +65,7 @@ func (c *Campaign) enumerate(ctx context.Context, row *Row, w Workers) (err erro
 		err = errors.Join(err, c.Journal.addSurvey(key, row.Scenario.Survey))
 	}
 	if len(c.Seeds) == 0 {
-		row.Seeds = row.Scenario.DefaultSeeds(row.Expectation)
+		row.Seeds = row.DefaultSeeds()
 	}
 	return err
 }

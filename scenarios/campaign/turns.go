@@ -24,7 +24,7 @@ func (c *Campaign) paceOf(row *rowRun, rows int) pace {
 	case c.TakeTurns:
 		return pace{ahead: likely}
 	case c.Until != nil:
-		return pace{ahead: likely, perTurn: rows, until: row.Scenario.DefaultSeeds(row.Expectation).Len()}
+		return pace{ahead: likely, perTurn: rows, until: row.DefaultSeeds().Len()}
 	}
 	return pace{ahead: row.Seeds.Len()}
 }

@@ -222,11 +222,29 @@ func (r loggedRequest) step(
 			id.Replies += fmt.Sprint(e.Error, len(e.Items) == 0 || e.Items[0] == "0", len(e.Versions) > 0)
 		}
 		step.Source, step.End = cmp.Or(step.Source, siteOf(l.Source(e))), max(step.End, e.Time)
-		step.Key = cmp.Or(step.Key, firstKey(e))
+		step.Key, step.Lock = cmp.Or(step.Key, firstKey(e)), max(step.Lock, lockAccess(l, e))
 		step.Watches = step.Watches || e.Watches() && l.OnZooKeeper()
 	}
 	step.Name = visible.Line(strings.Join(slices.Compact(verbs), "+"))
 	return step, id
+}
+
+func lockAccess(l *ledger.Ledger, e *ledger.Entry) plan.LockAccess {
+	mayBeLock := func(v *ledger.Version) bool {
+		if v.Exists() {
+			return l.MayBeLock(v)
+		}
+		return l.IsLockKey(v.Key) || !l.Index.LockKnown()
+	}
+	if slices.ContainsFunc(e.Versions, mayBeLock) {
+		return plan.WritesLock
+	}
+	// On ZooKeeper, a waiter reads the directory of the lock's nodes.
+	names := func(arg string) bool { return l.IsLockKey(arg) || l.Directories[arg] }
+	if slices.ContainsFunc(e.Args[1:], names) {
+		return plan.ReadsLock
+	}
+	return 0
 }
 
 // firstKey is the pattern of a request's first key, path or channel; "" if it has none.

@@ -204,7 +204,7 @@ func (c *entryCheck) eased(k campaign.KnownDefect, owned occurrences) occurrence
 				!accepted.Eased(other.KnownDefect, needed)
 		}
 		return c.whole && x.row.Scenario.Cases == scenarios.Enumerated && accepted.Eased(k.KnownDefect, needed) &&
-			!slices.ContainsFunc(c.entries, acceptsUnderOtherName)
+			!x.isLate() && !slices.ContainsFunc(c.entries, acceptsUnderOtherName)
 	})
 	least := eased.exact(k).Needs
 	return eased.where(func(x occurrence) bool { return x.Needs == least })
@@ -242,7 +242,11 @@ func (c *entryCheck) unlisted(k campaign.KnownDefect, owned occurrences) (unlist
 			related = append(related, x)
 			continue
 		}
-		same := owned.where(func(other occurrence) bool { return signature(other) == signature(x) })
+		same := owned.where(func(other occurrence) bool { return signature(other) == signature(x) && !other.isLate() })
+		if len(same) == 0 {
+			related = append(related, x)
+			continue
+		}
 		if slices.ContainsFunc(same, elsewhere) || c.counts(k) && same.sampledFor(k) > accepted.Limit(0) ||
 			!accepted.MayBeRelated(k.KnownDefect, x.seed()) {
 			unlisted = append(unlisted, x)

@@ -84,6 +84,10 @@ func (all occurrences) uncounted() string {
 	return fmt.Sprintf("%d in %s", others.seeds(), quantity.List(places))
 }
 
+// isLate reports whether only cases show it that 006e92f2 left out. An entry may be from that release, and then cannot
+// have their signatures or needs.
+func (x occurrence) isLate() bool { return x.row.IsLateCase(x.Seed) }
+
 // seed is what the rules for entries know of an occurrence.
 func (x occurrence) seed() cause.Defect {
 	return cause.Defect{

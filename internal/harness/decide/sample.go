@@ -81,6 +81,9 @@ func nameOf(rows []*campaign.Row) string {
 	var parts []string
 	for _, row := range rows {
 		part := row.Scenario.Name + " " + row.Seeds.String()
+		if len(row.Seeds) > 1 && slices.Equal(row.Seeds, row.DefaultSeeds()) { // it can have a hundred ranges
+			part = fmt.Sprintf("%s %d likeliest", row.Scenario.Name, row.Seeds.Len())
+		}
 		if !hasOwnStrategy(row) {
 			part += " " + row.Strategy
 		}

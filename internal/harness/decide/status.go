@@ -74,7 +74,7 @@ func (o Options) requireEvidence(rows []*campaign.Row) {
 	endedEarly := func(r campaign.Reason) bool { return r.Kind == campaign.KindEndedEarly }
 	for _, row := range rows {
 		i := slices.IndexFunc(row.Judgement.Reasons, endedEarly)
-		if i >= 0 && row.Ran > 0 && row.Ran < min(row.OwnSeeds().Len(), row.Scenario.DefaultSeeds(row.Expectation).Len()) {
+		if i >= 0 && row.Ran > 0 && row.Ran < min(row.OwnSeeds().Len(), row.DefaultSeeds().Len()) {
 			text := row.Judgement.Reasons[i].Text
 			withdraw(row, endedEarly)
 			leaveUnknown(row, campaign.KindEndedEarly, text)

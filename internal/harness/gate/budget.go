@@ -9,7 +9,7 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
-// extraSeeds lie beyond all default seeds.
+// extraSeeds lie beyond the default seeds, except for some enumerated cases of a large program.
 var extraSeeds = scenarios.Seeds{{First: 1001, Last: 100_000_000}}
 
 // budgetParts returns the scenarios that generate their cases, and then the others. Each part gets an equal share of a

@@ -130,7 +130,7 @@ func (f failure) retestedBy(row *campaign.Row) bool {
 	if row.Scenario.Word() != f.Scenario || !finished(row) || untested {
 		return false
 	}
-	usual := row.Scenario.DefaultSeeds(row.Expectation)
+	usual := row.DefaultSeeds()
 	seed, exists := f.seedIn(row)
 	for _, r := range row.Seeds {
 		if !exists || r.First <= seed && seed <= r.Last {

@@ -142,7 +142,7 @@ func (e *Enumeration) OwnWork(c StepCase) bool {
 	}))
 }
 
-// Cases lists the cases in the order of their seeds. A limit on the seeds cuts the last ones.
+// Cases lists the cases in the order of their seeds.
 func (e *Enumeration) Cases() (all []StepCase) {
 	roles := map[string]role{}
 	for _, r := range e.roles() {

@@ -29,7 +29,7 @@ type likelyKind struct {
 	at          StepKind
 }
 
-// Priority is lower for a case that should run earlier. No seed or result depends on it.
+// Priority is lower for a case that should run earlier. No seed depends on it.
 func (c StepCase) Priority() int {
 	if c.Step == nil {
 		return -1

@@ -48,7 +48,7 @@ type Survey struct {
 }
 
 // SurveyVersion is that of new surveys.
-const SurveyVersion = 3
+const SurveyVersion = 4
 
 // Step is a point of the program at which a disturbance can meet it.
 type Step struct {
@@ -66,6 +66,8 @@ type Step struct {
 	Request string `json:"request,omitzero"`
 	// Copies are the same request to the other servers.
 	Copies []string `json:"copies,omitempty"`
+	// Lock says what its request did with a lock key. Surveys before version 4 lack it.
+	Lock LockAccess `json:"lock,omitzero"`
 	// Watches says that it sets a watch on ZooKeeper.
 	Watches bool `json:"watches,omitzero"`
 	// Behind says that another machine has the lock, Leased that the actor has a key with a TTL after the step, and
@@ -97,6 +99,15 @@ const (
 
 // IsLine reports whether the step is a source line.
 func (k StepKind) IsLine() bool { return k == ThreadStep || k == LineStep }
+
+// LockAccess is what a request does with a lock key, or 0 if it has nothing to do with one.
+type LockAccess int
+
+// The accesses.
+const (
+	ReadsLock  LockAccess = iota + 1 // it names the key and leaves it as it is, as a refused SET NX does
+	WritesLock                       // it creates, changes, renews or deletes the key
+)
 
 // Phase places a step relative to the work.
 type Phase int
