@@ -29,7 +29,7 @@ func (r *reporter) writeText(ctx context.Context, out io.Writer, found *gate.Res
 	r.writeCounterexamples(out, found)
 	r.writeCampaign(ctx, out, found, result)
 	r.writeRanking(out, found)
-	hasError := func(row *campaign.Row) bool { return row.Failures.Seeds > 0 }
+	hasError := func(row *campaign.Row) bool { return row.Failures.Seeds+row.CutShort.Seeds > 0 }
 	switch {
 	case result.Complete:
 		fmt.Fprintln(out, result.Closing()) // scripts read the last line

@@ -55,5 +55,5 @@ func (row *Row) CaseResults() (results []CaseResult, edition int, complete bool)
 			results = append(results, result)
 		}
 	}
-	return results, e.Edition, complete && row.Failures.Seeds+row.Unsupported.Seeds == 0
+	return results, e.Edition, complete && row.Failures.Seeds+row.Unsupported.Seeds+row.CutShort.Seeds == 0
 }

@@ -118,7 +118,7 @@ func (row *Row) SeedOf(name string) (seed uint64, exists bool) {
 // surveyed judges a row whose steps are not all known, unless its seeds show why, or whose invariant has no result.
 func (j *judging) surveyed() {
 	for _, g := range j.row.Gaps() {
-		if g.Kind == gap.SurveyFailed && j.row.Crashes.Seeds+j.row.Failures.Seeds == 0 {
+		if g.Kind == gap.SurveyFailed && j.row.Crashes.Seeds+j.row.Failures.Seeds+j.row.CutShort.Seeds == 0 {
 			j.add(Inconclusive, KindUntested, nil, "%s", g.Text)
 		}
 	}

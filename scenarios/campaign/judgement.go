@@ -174,6 +174,10 @@ func (j *judging) failures() {
 				first.Text), first)
 		}
 	}
+	if j.row.CutShort.Seeds > 0 {
+		first := j.row.CutShort.First[0]
+		j.add(Inconclusive, KindUntested, one(first.Seed), "seed %d %s", first.Seed, first.Text)
+	}
 	if n := j.row.Unstable.Seeds; n > 0 {
 		first := j.row.Unstable.First[0].Seed
 		j.add(NotDeterministic, KindUnstable, one(first), "seed %d ran differently when it was run again%s", first, others(n))

@@ -199,9 +199,9 @@ func (p performer) attempt(setup runner.Setup) (outcome *runner.Outcome) {
 }
 
 // halts reports whether a user-supplied lock has hung the simulation. Its goroutines cannot be ended, so this process
-// runs no further seed. A run that exceeds the event limit halts its row too, and so does code that does not load.
+// runs no further seed. So does a run that exceeds the event limit or is on course for it, and code that does not load.
 func halts(setup runner.Setup, outcome *runner.Outcome) bool {
-	if errors.Is(outcome.Err, runner.ErrTooLong) {
+	if errors.Is(outcome.Err, runner.ErrTooLong) || outcome.CutShort != "" {
 		return true
 	}
 	_, crashed := errors.AsType[*lockcode.Crash](outcome.Err)

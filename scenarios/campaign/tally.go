@@ -11,6 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/textfile"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 )
@@ -36,6 +37,8 @@ type Tally struct {
 	Warnings []Warned `json:"warnings,omitempty"` // sorted by name
 	// Unsupported are the seeds in which the lock used a feature that the simulated server lacks.
 	Unsupported Remarks `json:"unsupported,omitzero"`
+	// CutShort are the seeds that were ended early, with a violation.
+	CutShort Remarks `json:"cut_short,omitzero"`
 	// Starved counts those of Failures that were given up for want of CPU time.
 	Starved int `json:"starved,omitempty"`
 	// Cases are the enumerated ones that have a result, in the order of their seeds.
@@ -107,6 +110,10 @@ func tallyOf(seed uint64, outcome *runner.Outcome, faults int) Tally {
 	t.Calls, t.Errors, t.Blame = outcome.Calls, outcome.Errors, blame(seed, outcome.Refused.File, outcome.Refused.Line)
 	if tl := outcome.Timeline; tl != nil && tl.Unsupported() != "" {
 		t.Unsupported = remark(seed, tl.Unsupported())
+	}
+	if outcome.CutShort != "" {
+		t.CutShort = remark(seed, "was cut short after its violation, and ended the test: if it goes on, "+
+			outcome.CutShort+"; correct the violation, or raise "+textfile.EventLimitVariable)
 	}
 	if outcome.Warned != "" {
 		t.Warned = remark(seed, outcome.Warned)
@@ -242,6 +249,7 @@ func (t *Tally) join(next *Tally) {
 	t.Starved += next.Starved
 	t.Crashes.join(next.Crashes)
 	t.Unsupported.join(next.Unsupported)
+	t.CutShort.join(next.CutShort)
 	t.Warned.join(next.Warned)
 	for _, w := range next.Warnings {
 		t.warn(w)

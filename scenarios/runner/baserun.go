@@ -1,6 +1,8 @@
 package runner
 
 import (
+	"errors"
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -57,6 +59,11 @@ func (s *baseRunner) takeSteps(base plan.StepCase) (facts survey.BaseRunFacts, e
 	if err := rec.harnessError(); err != nil || rec.outcome.Evidence == nil {
 		return facts, err
 	}
+	if r.steps.full() {
+		if err := s.refuseFlood(base, rec.history); err != nil {
+			return facts, err
+		}
+	}
 	seen := map[survey.Identity]bool{}
 	for _, step := range r.steps.steps(rec) {
 		if !seen[step.Identity] && (base.Step == nil || step.Begin > base.Step.Begin) {
@@ -73,6 +80,36 @@ func (s *baseRunner) takeSteps(base plan.StepCase) (facts survey.BaseRunFacts, e
 		}))
 	}
 	return facts, nil
+}
+
+// refuseFlood fails if the seed of a case will be cut short or be too long. That ends the campaign, so more base runs
+// would only delay the result. It is given the history of a base run that has used up its requests.
+func (s *baseRunner) refuseFlood(c plan.StepCase, h *history.History) error {
+	if !slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Node == plan.Actor && enters(&e) }) {
+		return nil // it has only polled
+	}
+	if _, violated := endOfFirstViolations(h); c.Step != nil && !violated {
+		return nil // a busy program has many such base runs, and each would cost a whole run
+	}
+	whole, err := s.newRun(s.WholeRun(c))
+	if err != nil {
+		return err
+	}
+	rec, flood := whole.executeUpTo(s.t, shortFlood(s.eventLimit))
+	if flood == "" {
+		return nil
+	}
+	if _, violated := endOfFirstViolations(rec.history); violated {
+		return fmt.Errorf("the case %s has a violation, and then %s", c.Name(), flood)
+	}
+	if !whole.lastsUntilItsEnd() {
+		return nil
+	}
+	rec = newRun(&whole.testCase).failAtLongFlood(s.t)
+	if errors.Is(rec.outcome.Err, ErrTooLong) {
+		return fmt.Errorf("in the case %s, %w", c.Name(), rec.outcome.Err)
+	}
+	return nil
 }
 
 func (s *baseRunner) baseRun(base plan.StepCase) (*run, error) {

@@ -51,6 +51,10 @@ func (c *testCase) checkProperties(rec *recording) *Outcome {
 	if i := slices.IndexFunc(o.Verdicts, func(v checker.Verdict) bool { return v.Disagreement }); i >= 0 {
 		o.Err = errors.New(o.Verdicts[i].Why)
 	}
+	if o.CutShort != "" { // warnings and liveness need the whole run
+		o.Verdicts = onlyFinalViolations(o.Verdicts)
+		return o
+	}
 	c.warn(rec)
 	rec.warnOfAvoidableOverlaps()
 	if o.violates(checker.Recovery) { // the calls of a job may be waiting, and not hung

@@ -42,7 +42,7 @@ type run struct {
 	winners    *winners    // nil but in a dry run
 	steps      *stepLog    // nil but in a base run
 	turn       *firstTurn  // nil but in an unchecked run
-	enough     func() bool // ends an experiment; nil in any other run
+	enough     func() bool // ends the run early; may be nil
 	sent       int         // requests
 	hasCues    bool
 	answered   bool               // a dry run has shown what it was made for
@@ -60,7 +60,8 @@ type run struct {
 	exposed  exposure
 	runaway  runaway
 	faulted  atomic.Bool // the history has a fault
-	spun     bool        // a client has been slowed down outside of a wait
+	floods   *floodWatch
+	spun     bool // a client has been slowed down outside of a wait
 	// dials counts those of each machine since a server last replied to it.
 	dials map[*sim.Node]int
 	// idleRequests are the latest that were sent outside of calls and holds.

@@ -59,10 +59,10 @@ func (c *testCase) record(t *testing.T) *recording {
 
 func (c *testCase) recordOnce(t *testing.T, recordsRecovery bool) *recording {
 	c.recordsRecovery = recordsRecovery
-	rec := newRun(c).execute(t)
+	rec := c.executeUpToViolation(t)
 	if rec.doubtsLockKeys {
 		c.footprint.keys, c.footprint.locks.Locks = nil, nil
-		rec = newRun(c).execute(t)
+		rec = c.executeUpToViolation(t)
 	}
 	rec.outcome.Unrecovered = rec.failedRecovery()
 	return rec

@@ -127,6 +127,8 @@ type Outcome struct {
 	Trail *trail.Trail `json:",omitempty"`
 	// Cut says why a run ended before it had made the Grants of its scenario.
 	Cut measure.Cut `json:",omitempty"`
+	// CutShort says why a run with a violation was ended before its time; "" = it was not.
+	CutShort string `json:",omitempty"`
 	// Origins tells for each fault of a drawn plan from which template of the scenario it was drawn.
 	Origins []int
 	// Swarmed and Targeted count the faults that follow those: from the scenario's swarm, then from its targets.

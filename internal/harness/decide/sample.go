@@ -42,7 +42,7 @@ func (o Options) sampleNamed(name string, rows []*campaign.Row) sample {
 func (o Options) newSample(name string, rows []*campaign.Row) sample {
 	s := sample{name: name, rows: rows}
 	s.complete = !o.Partial && !slices.ContainsFunc(s.rows, func(row *campaign.Row) bool {
-		return row.Ran < row.Seeds.Len() || row.Failures.Seeds+row.Unsupported.Seeds > 0
+		return row.Ran < row.Seeds.Len() || row.Failures.Seeds+row.Unsupported.Seeds+row.CutShort.Seeds > 0
 	})
 	return s
 }

@@ -35,6 +35,8 @@ func StatusOf(row *campaign.Row) RowStatus {
 	switch {
 	case row.LeftOut:
 		return Skipped
+	case row.CutShort.Seeds > 0: // more seeds would not help
+		return Failed
 	case row.Interrupted && !fails, row.EndedEarly && len(problems) > 0 && needsSeeds:
 		return Unfinished
 	case len(problems) > 0:

@@ -98,6 +98,10 @@ func (tr *trial) unfinished(result decide.Result) string {
 			return fmt.Sprintf("incomplete: seed %d of %s could not be finished: %s\n%s", first.Seed,
 				row.Scenario.Name, artifact.Lines(first.Text), tr.footer(row, first.Seed, nil, false))
 		}
+		if row.CutShort.Seeds > 0 {
+			first := row.CutShort.First[0]
+			return fmt.Sprintf("incomplete: seed %d of %s %s", first.Seed, row.Scenario.Name, first.Text)
+		}
 	}
 	switch {
 	case result.Complete:

@@ -119,7 +119,7 @@ func (f failure) seedIn(row *campaign.Row) (seed uint64, exists bool) {
 }
 
 func finished(row *campaign.Row) bool {
-	return row.Ran == row.Seeds.Len() && row.Failures.Seeds+row.Unsupported.Seeds == 0
+	return row.Ran == row.Seeds.Len() && row.Failures.Seeds+row.Unsupported.Seeds+row.CutShort.Seeds == 0
 }
 
 // retestedBy reports whether a row would have shown the failure, had the code not changed.
