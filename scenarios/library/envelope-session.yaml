@@ -6,6 +6,9 @@
 # at 10 L + P + L, which is too late from
 #
 #     P = E - 11 L,    E = (floor((9 L + time-out) / tick) + 1) tick
+#
+# That is for ticks that begin at time 0. In a sweep or an envelope the seed draws their phase, so E lies anywhere in the
+# tick that follows 9 L + time-out.
 name: envelope-session
 about: >
   A holder is paused as it sends a write, until after its session has expired. The write arrives while another client

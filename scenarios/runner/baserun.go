@@ -59,7 +59,7 @@ func (s *baseRunner) takeSteps(base plan.StepCase) (facts survey.BaseRunFacts, e
 	if err := rec.harnessError(); err != nil || rec.outcome.Evidence == nil {
 		return facts, err
 	}
-	if r.steps.full() {
+	if r.steps.full() && len(r.entry.Known) == 0 {
 		if err := s.refuseFlood(base, rec.history); err != nil {
 			return facts, err
 		}

@@ -28,8 +28,7 @@ func longFlood(eventLimit int) floodSize     { return floodSize{eventLimit / 10,
 // executeUpToViolation executes the case. A run with a violation and then a flood would take minutes, so it is made
 // again and ends with the violation.
 func (c *testCase) executeUpToViolation(t *testing.T) *recording {
-	isMeasurement := c.scenario.Grants > 0 || c.scenario.AsDeployed || c.hasTableResults()
-	if !c.policy.contain || isMeasurement {
+	if !c.endsAtFlood() {
 		return newRun(c).execute(t)
 	}
 	r, isTraced := newRun(c), c.setup.Trace == sim.Full
@@ -58,6 +57,14 @@ func (c *testCase) executeUpToViolation(t *testing.T) *recording {
 		return r.failAtLongFlood(t)
 	}
 	return r.execute(t) // the flood may end by itself
+}
+
+// endsAtFlood is false for a lock with accepted defects, whose test could not pass any more with a run that is cut
+// short. A saved run says for itself whether it was.
+func (c *testCase) endsAtFlood() bool {
+	isMeasurement := c.scenario.Grants > 0 || c.scenario.AsDeployed || c.hasTableResults()
+	mayBeAccepted := len(c.entry.Known) > 0 && !c.setup.FixedPlan
+	return c.policy.contain && !isMeasurement && !mayBeAccepted && !c.setup.WholeFlood
 }
 
 // lastsUntilItsEnd is true of a loop's enumerated case. Other runs end with their calls or when their clients have

@@ -53,6 +53,8 @@ type Setup struct {
 	// NoReplyTimeout keeps a connection of the repaired ZooKeeper locks that brings only watch events, as releases up to
 	// 3066aaff did. A saved run in which no such connection was closed is replayed with it.
 	NoReplyTimeout bool `json:",omitempty"`
+	// WholeFlood keeps a flood of requests from ending the run, see Outcome.CutShort. Releases up to 006e92f2 ran so.
+	WholeFlood bool `json:",omitempty"`
 
 	// Exchanges has the outcome tell what the servers were asked and answered.
 	Exchanges bool

@@ -45,7 +45,8 @@ import (
 // The lines come in this order; those of the strategy, of the kind, of the mechanism and of decisions may be missing. A
 // line such as "oversleep after-2" before the seed says that waiters skip attempts, see runner.Oversleep. The line
 // "idle-rounds skipped" after it says the same of idle machines, see runner.Setup.AllIdleRounds. For the line
-// "reply-timeout reached" after that, see runner.Setup.NoReplyTimeout.
+// "reply-timeout reached" after that, see runner.Setup.NoReplyTimeout, and for "flood cut-short"
+// see runner.Setup.WholeFlood.
 //
 // A scenario is one that comes with the program, or the file scenario.yaml beside the replay file. The plan says what
 // goes wrong and the decisions how long messages and spans of programs take; the seed decides everything else. A
@@ -67,6 +68,8 @@ type Replay struct {
 	SkippedRounds bool
 	// ReplyTimedOut is that of runner.Outcome. Without it the run is replayed with NoReplyTimeout, unless Holds is set.
 	ReplyTimedOut bool
+	// CutShort says that a flood of requests ended the run. Without it, none does.
+	CutShort bool
 	// Wanted is the violation, and Holds says that it must not be seen.
 	runner.Wanted
 	Holds bool
@@ -83,6 +86,8 @@ const (
 	idleRounds, skipped = "idle-rounds", "skipped"
 
 	replyTimeout, reached = "reply-timeout", "reached"
+
+	flood, cutShort = "flood", "cut-short"
 )
 
 // replayLine is a line "key value" of a replay file: how it is read and written.
@@ -150,6 +155,18 @@ var replayLines = []replayLine{
 	}, func(r *Replay) string {
 		if r.ReplyTimedOut {
 			return reached
+		}
+		return ""
+	}},
+	{flood, cutShort, true, func(r *Replay, value string) error {
+		r.CutShort = value == cutShort
+		if !r.CutShort {
+			return errors.New("want " + cutShort)
+		}
+		return nil
+	}, func(r *Replay) string {
+		if r.CutShort {
+			return cutShort
 		}
 		return ""
 	}},
@@ -317,7 +334,7 @@ func (r *Replay) load(folder string) (runner.Setup, error) {
 	setup := r.Setup
 	setup.Strategy = "" // the decisions say what it did
 	setup.AllIdleRounds = !r.SkippedRounds
-	setup.NoReplyTimeout = !r.ReplyTimedOut && !r.Holds
+	setup.NoReplyTimeout, setup.WholeFlood = !r.ReplyTimedOut && !r.Holds, !r.CutShort
 	var err error
 	if setup.Scenario, err = scenarios.Load(word); err != nil {
 		return setup, err
@@ -415,6 +432,6 @@ func ReplayOf(setup runner.Setup, outcome *runner.Outcome, choice runner.Choice)
 	r.Strategy = strategy.ForSeed(r.Strategy, r.Seed)
 	r.Plan, r.FixedPlan, r.Decisions, r.Oversleep = outcome.Plan, true, outcome.Decisions, outcome.Oversleep
 	r.SkippedRounds = outcome.SkippedIdleRounds
-	r.ReplyTimedOut = outcome.ReplyTimedOut
+	r.ReplyTimedOut, r.CutShort = outcome.ReplyTimedOut, outcome.CutShort != ""
 	return r
 }

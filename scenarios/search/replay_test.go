@@ -161,7 +161,7 @@ func TestReplayRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		r := &Replay{
 			SkippedRounds: rapid.Bool().Draw(t, "skipped rounds"),
-			ReplyTimedOut: rapid.Bool().Draw(t, "reply timeout"),
+			ReplyTimedOut: rapid.Bool().Draw(t, "reply timeout"), CutShort: rapid.Bool().Draw(t, "cut short"),
 			Program:       rapid.StringMatching(`[!-~]( ?[!-~]){0,10}`).Draw(t, "program"),
 			Named:         rapid.SampledFrom([]string{"dead-record", "x", scenarios.ScenarioFile}).Draw(t, "scenario"),
 			Setup: runner.Setup{

@@ -48,8 +48,8 @@ type Script struct {
 	Expected string
 	// Build is as in Replay.
 	Build string
-	// SkippedRounds and ReplyTimedOut are as in Replay.
-	SkippedRounds, ReplyTimedOut bool
+	// SkippedRounds, ReplyTimedOut and CutShort are as in Replay.
+	SkippedRounds, ReplyTimedOut, CutShort bool
 }
 
 // scriptScenario is the command that begins a script.
@@ -85,6 +85,9 @@ func (s *Script) String() string {
 	if s.ReplyTimedOut {
 		b.WriteString(" " + replyTimeout + "=" + reached)
 	}
+	if s.CutShort {
+		b.WriteString(" " + flood + "=" + cutShort)
+	}
 	b.WriteString("\n")
 	for _, decision := range s.Decisions {
 		b.WriteString(decision.String() + "\n")
@@ -98,6 +101,7 @@ func ScriptOf(setup runner.Setup, outcome *runner.Outcome, prose []string) *Scri
 	setup.Transport, setup.Oversleep = cmp.Or(setup.Transport, runner.Direct), outcome.Oversleep
 	return &Script{
 		prose, setup, Events(outcome), buildOf(setup, outcome), outcome.SkippedIdleRounds, outcome.ReplyTimedOut,
+		outcome.CutShort != "",
 	}
 }
 
@@ -223,7 +227,7 @@ func (s *Script) run(p *lines) error {
 		}
 	}
 	s.AllIdleRounds = !s.SkippedRounds
-	s.NoReplyTimeout = !s.ReplyTimedOut
+	s.NoReplyTimeout, s.WholeFlood = !s.ReplyTimedOut, !s.CutShort
 	if s.Implementation == "" {
 		return p.fail("want an implementation, such as impl=redis/getset")
 	}
@@ -276,6 +280,11 @@ func (s *Script) set(word string) (err error) {
 		s.ReplyTimedOut = value == reached
 		if !s.ReplyTimedOut {
 			return fmt.Errorf("%s %q: want %s", replyTimeout, value, reached)
+		}
+	case flood:
+		s.CutShort = value == cutShort
+		if !s.CutShort {
+			return fmt.Errorf("%s %q: want %s", flood, value, cutShort)
 		}
 	case "transport":
 		s.Transport, err = runner.ParseTransport(value)

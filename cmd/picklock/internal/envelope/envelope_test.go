@@ -58,31 +58,50 @@ var papers = []paper{
 		},
 		func(lease, latency time.Duration) int64 { return int64(1e6 * latency / lease) },
 	},
-	{
-		"pause against session time-out", "envelope-session", "zk/go-zookeeper", "pause c1", "0s", "10s",
-		checker.MutualExclusion,
-		[]time.Duration{2 * time.Second, 4 * time.Second},
-		func(timeout, latency time.Duration) int64 {
-			tick := timeout / 4
-			ends := ((9*latency+timeout)/tick + 1) * tick
-			return int64(ends - 11*latency)
-		}, oneLatency,
-	},
+}
+
+// sessionPaper is exact only with the gate's view, in which the server's first tick is at time 0.
+var sessionPaper = paper{
+	"pause against session time-out", "envelope-session", "zk/go-zookeeper", "pause c1", "0s", "10s",
+	checker.MutualExclusion,
+	[]time.Duration{2 * time.Second, 4 * time.Second},
+	func(timeout, latency time.Duration) int64 {
+		tick := timeout / 4
+		ends := ((9*latency+timeout)/tick + 1) * tick
+		return int64(ends - 11*latency)
+	}, oneLatency,
+}
+
+// anyTickPaper is the same for a measurement, whose seeds draw the phase of the tick. At the worst phase the session
+// ends as soon as its timeout has passed, and one of 100 seeds comes within a twentieth of a tick of that.
+func anyTickPaper() paper {
+	p := sessionPaper
+	p.bound = func(timeout, latency time.Duration) int64 { return int64(timeout - 2*latency + timeout/160) }
+	p.tolerance = func(timeout, latency time.Duration) int64 { return int64(latency + timeout/160) }
+	return p
 }
 
 // TestEnvelopeAgreesWithPaper checks measured thresholds against derived ones, to within one latency.
 func TestEnvelopeAgreesWithPaper(t *testing.T) {
 	long.ForRelease(t)
 	for _, p := range papers {
-		for _, lease := range p.leases {
-			for _, latency := range []time.Duration{time.Millisecond, 4 * time.Millisecond} {
-				p.check(t, lease, latency)
-			}
+		p.checkAll(t, Envelope{Seeds: scenarios.SeedsUpTo(1)})
+	}
+	sessionPaper.checkAll(t, Envelope{Seeds: scenarios.SeedsUpTo(1), GateView: true})
+	anyTick := anyTickPaper()
+	anyTick.checkAll(t, Envelope{Seeds: scenarios.SeedsUpTo(100)})
+}
+
+func (p *paper) checkAll(t *testing.T, e Envelope) {
+	t.Helper()
+	for _, lease := range p.leases {
+		for _, latency := range []time.Duration{time.Millisecond, 4 * time.Millisecond} {
+			p.check(t, e, lease, latency)
 		}
 	}
 }
 
-func (p *paper) check(t *testing.T, lease, latency time.Duration) {
+func (p *paper) check(t *testing.T, e Envelope, lease, latency time.Duration) {
 	t.Helper()
 	s := *mustLoad(t, p.scenario)
 	s.Lease, s.Latency = lease, sim.Fixed(latency)
@@ -91,10 +110,7 @@ func (p *paper) check(t *testing.T, lease, latency time.Duration) {
 	if axis.Step = int64(100 * time.Microsecond); !m.Duration() {
 		axis.Step = 10
 	}
-	e := Envelope{
-		Scenario: &s, Implementation: p.implementation, Seeds: scenarios.SeedsUpTo(1),
-		Property: cmp.Or(p.property, checker.MutualExclusion),
-	}
+	e.Scenario, e.Implementation, e.Property = &s, p.implementation, cmp.Or(p.property, checker.MutualExclusion)
 	bound, err := e.Bisect(t.Context(), axis)
 	if err != nil {
 		t.Fatalf("%s: %v", p.name, err)
