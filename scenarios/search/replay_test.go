@@ -162,8 +162,8 @@ func TestReplayRoundTrip(t *testing.T) {
 		r := &Replay{
 			SkippedRounds: rapid.Bool().Draw(t, "skipped rounds"),
 			ReplyTimedOut: rapid.Bool().Draw(t, "reply timeout"), CutShort: rapid.Bool().Draw(t, "cut short"),
-			Program:       rapid.StringMatching(`[!-~]( ?[!-~]){0,10}`).Draw(t, "program"),
-			Named:         rapid.SampledFrom([]string{"dead-record", "x", scenarios.ScenarioFile}).Draw(t, "scenario"),
+			Program: rapid.StringMatching(`[!-~]( ?[!-~]){0,10}`).Draw(t, "program"),
+			Named:   rapid.SampledFrom([]string{"dead-record", "x", scenarios.ScenarioFile}).Draw(t, "scenario"),
 			Setup: runner.Setup{
 				Implementation: rapid.SampledFrom([]string{"redis/getset", "redis/getset-repaired!loser-writes"}).Draw(t, "impl"),
 				Transport:      rapid.SampledFrom([]runner.Transport{runner.Direct, runner.Wire}).Draw(t, "transport"),
