@@ -138,7 +138,7 @@ func (c *variedCase) drawFault(r *rand.Rand) {
 	c.vary = append(c.vary, name+"="+value)
 }
 
-// scenarios returns what a worker of the sweep reads, and the edited file.
+// scenarios returns what a worker of the sweep reads, and what a run of the edited file does.
 func (c variedCase) scenarios() (varied, edited *scenarios.Scenario, err error) {
 	const lock = "redis/redlock"
 	s, err := scenarios.Parse("edited.yaml", []byte(c.before.text()))
@@ -165,7 +165,7 @@ func (c variedCase) scenarios() (varied, edited *scenarios.Scenario, err error) 
 	if err != nil {
 		return nil, nil, err
 	}
-	return varied.Alone(lock), edited.Alone(lock), nil
+	return varied.Alone(lock), edited.ForNewRun().Alone(lock), nil
 }
 
 func TestVariedValueEqualsEditedFile(t *testing.T) {
