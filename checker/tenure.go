@@ -19,9 +19,10 @@ func (tl *Timeline) sessionLease() bool {
 // leasesOf lists the leases that a hold rests on.
 func (tl *Timeline) leasesOf(r *reliance) []lease {
 	o := &tl.operations[r.acquire]
+	end := max(r.end.time, r.start.time+1) // a hold that ends at once has a lease too
 	h := ownership.Hold{
 		Machine: tl.clients[r.client].node, Call: o.call, Session: o.call, Called: tl.calledAt(o), Start: r.start.time,
-		End: r.end.time, Lease: r.lease, MayRenew: func(i int) bool { return tl.mayRenew(i, r) },
+		End: end, Lease: r.lease, MayRenew: func(i int) bool { return tl.mayRenew(i, r) },
 	}
 	if c := tl.owners.CallOf(&tl.Events[o.call]); c != nil {
 		h.Session = c.Begin

@@ -62,6 +62,7 @@ var unprovokedRows = []row{
 	// It stops its own work, or fails in a race for the lock.
 	{design: hurryJob, bug: "allows too little time", scenario: duringWork, warning: scenarios.StoppedWork},
 	{design: hurryJob, label: "a timeout of the longest time", scenario: clients("run 700ms", "wait 50ms, run 100ms")},
+	{design: hurryJob, label: "a timeout that fires as it resumes", step: "winner/SET/pause", limitation: "pause"},
 	{
 		design: localGuest("python-races", pythonUnprovoked, "ExpectsRaces"), bug: "Races",
 		step: "winner/CREATE/rival-works", warning: scenarios.InterleavingError,
