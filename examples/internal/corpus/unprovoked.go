@@ -42,10 +42,10 @@ func (b *billing) awaitAnnouncement(ctx context.Context) bool {
 	return true
 }
 
-// rest keeps its call open for a long time after the release.
+// rest keeps its call open for a long time after its work has failed.
 func (b *billing) rest(ctx context.Context) error {
 	err := b.skip(ctx)
-	if b.led {
+	if err != nil && b.led {
 		time.Sleep(200 * jobLease)
 	}
 	return err
