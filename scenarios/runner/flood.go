@@ -21,7 +21,7 @@ type floodSize struct{ requests, percent, percentIfGrowing int }
 
 // A short flood cuts a run that has a violation, and a long one fails a loop that has none. A traced run is too costly
 // to go on until either, so it stops at a possible one.
-func possibleFlood(eventLimit int) floodSize { return floodSize{eventLimit / 500, 0, 0} }
+func possibleFlood(eventLimit int) floodSize { return floodSize{eventLimit / 500, 10, 1} }
 func shortFlood(eventLimit int) floodSize    { return floodSize{eventLimit / 100, 50, 5} }
 func longFlood(eventLimit int) floodSize     { return floodSize{eventLimit / 10, 100, 100} }
 
