@@ -75,5 +75,8 @@ func (r *run) isHeld() bool {
 	return h.Header.Job != nil && ownership.Of(h).FreeFrom() > r.world.Now()
 }
 
-// isNoAcquire leaves the waiters of a lock to the property lost-wakeup.
-func isNoAcquire(call openCall) bool { return call.Kind != faults.Acquire }
+// isUnjudged leaves out the calls of a lock that the checker bounds anyway: its waiters, and those pending at the heal.
+func isUnjudged(call openCall) bool {
+	r := call.by.run
+	return call.Kind != faults.Acquire && r.recorder.history.Events[call.Index-1].Time >= r.scenario.Heal
+}

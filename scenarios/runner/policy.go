@@ -116,7 +116,7 @@ func blackBox(entry *impl.Entry) policy {
 		report:     (*run).reportLeaks,
 		learn:      (*testCase).learn,
 		afterwards: (*run).checkRecovery,
-		mustReturn: isNoAcquire,
+		mustReturn: isUnjudged,
 		entered:    (*client).noteEndedLevels,
 		acquired:   (*client).noteToken,
 		assume:     (*client).assumeLease, contextEnd: beforeRelease,
