@@ -49,7 +49,7 @@ type plot struct {
 // overloadNote must hold for any locks, since a user can name others.
 const overloadNote = "Throughput rises with the clients until the lock is always busy. A lock with a queue can then " +
 	"collapse: once the queue takes 200 ms, each waiter gives up just as its turn comes. A lock without a queue goes to " +
-	"whoever asks next. The rate of one that is marked unsafe can include grants that it should have refused."
+	"whoever asks next. The rate of one that has a violation can include grants that it should have refused."
 
 var experiments = []experiment{
 	{"contention", "2,4,8,16", measure.FairnessGrants, false, []plot{

@@ -14,7 +14,6 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"github.com/spf13/cobra"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
@@ -41,7 +40,11 @@ func TestPlottedRates(t *testing.T) {
 	}
 	marks := map[string][]string{
 		"contention": {"Stuck: zk/fair at"},
-		"overload":   {"Unsafe: zk/fair at", "Stuck: zk/go-zookeeper at clients = 128"},
+		// Its sections are empty, so none overlap, and it ends before a client could count as stuck.
+		"overload": {
+			"With a violation: zk/fair at clients = 64 and 128 (grant-exclusivity",
+			"zk/go-zookeeper at clients = 128 (lost-wakeup)",
+		},
 	}
 	for _, e := range experiments {
 		i := slices.IndexFunc(drawn, func(p plot) bool { return p.place == e.scenario+"/throughput" })
@@ -128,11 +131,10 @@ func recountPoint(
 		varied.Until, varied.Grants = scenarios.MaxSpan/2, measure.WithWarmUp(max(e.grants, 200/varied.Clients))
 	}
 	for seed := range scenarios.SeedsUpTo(plotSeeds).All() {
-		setup.Scenario, setup.Seed = varied, seed
+		setup.Scenario, setup.Seed = varied.Measured(), seed
 		outcome := measuredRun(t, setup)
 		rate := recountRate(outcome.Timeline.Events, e.grants > 0)
-		_, violated := outcome.Find(runner.Wanted{Property: checker.Liveness})
-		if violated || outcome.Cut == measure.CutByStall {
+		if _, violated := outcome.Find(runner.Wanted{Property: measure.Stuck}); violated {
 			stuck = append(stuck, rate)
 		} else {
 			working = append(working, rate)
