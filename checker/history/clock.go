@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// Clock is what a wall clock that judges leases showed during a run. That is the clock of the time server for a lock
-// that asks it, and otherwise that of the server which was the primary at the time.
+// Clock is what a wall clock that judges leases showed during a run. That is the clock of the server which was the
+// primary at the time, or that of the time server for a lock that asks it.
 type Clock struct {
 	// Server is that of Event.Server.
 	Server string `json:"server,omitzero"`

@@ -27,10 +27,14 @@ func (r *run) followLeaseClocks() {
 		return
 	}
 	machines := s.ServerMachines()
-	if r.entry.TimeServer && s.TimeServer {
-		machines = []string{scenarios.TimeServerMachine}
-	} else if s.Server == scenarios.ZooKeeperMachine {
+	if s.Server == scenarios.ZooKeeperMachine {
 		machines = s.Ensemble() // any of them can be the leader
+	}
+	if r.entry.TimeServer && s.TimeServer {
+		machines = nil // another lock can ask for the time and still rely on a TTL
+	}
+	if s.TimeServer {
+		machines = append(machines, scenarios.TimeServerMachine)
 	}
 	for _, machine := range machines {
 		c := &leaseClock{node: r.world.Node(machine)}
@@ -65,10 +69,14 @@ func (r *run) promoteClock(former, promoted *sim.Node) {
 	}
 }
 
-// recordLeaseClocks takes the last readings, and puts all into the history.
+// recordLeaseClocks takes the last readings, and puts all into the history. The clock of the time server counts only
+// for a lock that is known to ask it, or was seen to.
 func (r *run) recordLeaseClocks() {
 	header := &r.recorder.history.Header
 	for _, c := range r.leaseClocks {
+		if c.node.Name() == scenarios.TimeServerMachine && !r.entry.TimeServer && !r.timeServer.asked {
+			continue
+		}
 		r.readClock(c.node)
 		header.Clocks = append(header.Clocks, c.Clock)
 	}

@@ -87,6 +87,7 @@ func (noLink) unused(uint64) bool         { return false }
 type timeService struct {
 	node  *sim.Node
 	conns []*sim.ServiceConn // all since its start; closing one that is gone does nothing
+	asked bool               // it has told a client the time
 }
 
 type timeSession struct {
@@ -116,6 +117,7 @@ func (s *timeSession) Bytes(p []byte) {
 	var err error
 	s.answers, err = s.session.Answer(s.answers[:0], p, s.service.node.Wall().UnixMilli())
 	if len(s.answers) > 0 {
+		s.service.asked = true
 		s.conn.Write(s.answers)
 	}
 	if err != nil {
