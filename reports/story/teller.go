@@ -273,7 +273,8 @@ func (t *teller) findLeadUp() {
 
 // findFirstErrors goes back to where a client that gets nothing but errors began to fail.
 func (t *teller) findFirstErrors() {
-	if t.violation.Kind != checker.KindErrors {
+	// A failed probe names no process if it did not fail again when its calls were to be recorded.
+	if t.violation.Kind != checker.KindErrors || len(t.violation.Processes) == 0 {
 		return
 	}
 	process := t.violation.Processes[0]

@@ -46,11 +46,6 @@ type recorder struct {
 	// caused is the latest fact about the lock that the request under way has caused; nil = none yet.
 	caused *history.Event
 
-	// handed is the latest release that set the TTL of a lock key: its time, and the length of the history then.
-	handed struct {
-		at    time.Duration
-		after int64
-	}
 	// removedAt is when a third party last changed keys, and removedAside says that none of them was a lock key.
 	removedAt    time.Duration
 	removedAside bool

@@ -102,8 +102,18 @@ func (r *run) date(request requests.Request) {
 		return
 	}
 	call, sent := request.Call, request.Sent
-	if handed := r.recorder.handed; call.Kind == faults.Acquire && !call.Nested && handed.after >= call.Index {
-		sent = sent.Add(handed.at - request.Left)
+	if call.Kind == faults.Acquire && !call.Nested && call.Handed {
+		sent = sent.Add(call.HandedAt - request.Left)
 	}
 	call.Lease.Asked(sent)
+}
+
+// handOver tells the calls that have begun that a release has set the TTL of a lock key. Their places in the history
+// cannot show that, since it does not grow during the recovery check.
+func (r *recorder) handOver() {
+	for _, c := range r.threads {
+		if call := c.calls.Latest(); call != nil {
+			call.Handed, call.HandedAt = true, r.world.Now()
+		}
+	}
 }

@@ -269,7 +269,7 @@ func (w writeWatcher) date(server int, effect *history.Effect, request requests.
 		}
 		for _, call := range calls {
 			if call.Lease.Wrote(write); call.Kind == faults.Release && k.Leased {
-				r.handed.at, r.handed.after = r.world.Now(), int64(len(r.history.Events))
+				r.handOver()
 			}
 		}
 	}

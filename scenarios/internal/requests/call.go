@@ -60,6 +60,9 @@ type Call struct {
 	Winner int64
 	// Answered says that the latest reply to one of them was no failure.
 	Answered bool
+	// Handed says that a release has set the TTL of a lock key since the call began, and HandedAt when one last did.
+	Handed   bool
+	HandedAt time.Duration
 	// Lease is also for the goroutine of the thread.
 	Lease Lease
 
