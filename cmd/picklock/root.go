@@ -17,6 +17,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/servers"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/starter"
+	"github.com/picklock-dev/picklock/internal/base/panics"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 )
@@ -31,7 +32,7 @@ type streams struct {
 func execute(ctx context.Context, args []string, std streams) (code int) {
 	defer func() {
 		if cause := recover(); cause != nil {
-			fmt.Fprintf(std.err, "%s: %s\n", cli.ProgramName(), cli.DescribePanic(cause))
+			fmt.Fprintf(std.err, "%s: %s\n", cli.ProgramName(), panics.Describe(cause))
 			code = cli.ExitInternal
 		}
 	}()

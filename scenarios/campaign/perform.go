@@ -10,6 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/panics"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
@@ -147,12 +148,18 @@ func (p performer) run(setup runner.Setup, t task) (*runner.Outcome, Tally) {
 		one.Unstable = remark(setup.Seed, "")
 	}
 	if len(violated) > 0 {
-		d, named := defectOf(setup.Seed, outcome, again, violated)
-		if !named {
+		var d Defect
+		named := false
+		err := panics.Catch(func() {
+			d, named = defectOf(setup.Seed, outcome, again, violated)
+			if named && !t.accepts(d) {
+				d = p.withFewerFaults(d, setup, again, t.FailOn)
+			}
+		})
+		if err != nil {
+			return outcome, failed(setup.Seed, fmt.Sprintf("its violation of %s could not be named: %v", violated[0], err))
+		} else if !named {
 			return outcome, failed(setup.Seed, fmt.Sprintf("its violation of %s could not be named", violated[0]))
-		}
-		if !t.accepts(d) {
-			d = p.withFewerFaults(d, setup, again, t.FailOn)
 		}
 		one.joinDefect(d)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/picklock-dev/picklock/internal/base/panics"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
@@ -27,7 +28,7 @@ func (g *gate) runCampaign(ctx context.Context) ([]*campaign.Row, error) {
 // follow saves each defect when it is first seen, and shows the progress.
 func (g *gate) follow(now campaign.Progress) {
 	if now.Sighted != nil {
-		g.warn(g.firstSeen.save(g.FirstSeen, now.Sighted))
+		g.warn(panics.Catch(func() { g.warn(g.firstSeen.save(g.FirstSeen, now.Sighted)) }))
 	}
 	g.Console.Progress(now)
 }

@@ -1,15 +1,19 @@
 package gate
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/internal/base/panics"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
+	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
@@ -53,8 +57,13 @@ func (g *gate) reproduceAll(
 	for _, d := range defects {
 		c := summary.Counterexample{Defect: d}
 		if d.HasHistory() {
-			c = g.reproduce(d)
-			shrinkWithin(ctx, &c, time.Until(end)/time.Duration(left))
+			err := panics.Catch(func() {
+				c = g.reproduce(d)
+				shrinkWithin(ctx, &c, time.Until(end)/time.Duration(left))
+			})
+			if err != nil {
+				c.Err = fmt.Errorf("it could not be explained: %w", err)
+			}
 			left--
 		}
 		all = append(all, c)
@@ -106,20 +115,35 @@ func (g *gate) save(all []summary.Counterexample) {
 	allSaved := true
 	for i := range all {
 		c := &all[i]
-		run, exists := c.Run()
-		if c.Text = c.Format(run, g.Columns); !exists {
-			continue
-		}
-		if c.Cites = run.Story.Source; c.Number == 0 && !g.SaveMinor {
-			continue
-		}
-		if place, err := g.Store.SaveCounterexample(c, run); err != nil {
+		var err error
+		panicked := panics.Catch(func() { err = g.saveOne(c) })
+		err = cmp.Or(panicked, err)
+		if c.Text == "" { // the panic came before the text was complete
+			c.Err = fmt.Errorf("it could not be explained: %w", err)
+			c.Text, allSaved = c.Format(reports.Run{}, g.Columns), false
+		} else if err != nil {
 			c.Text, allSaved = c.Text+"\n"+visible.Line("it could not be saved: "+err.Error()), false
-		} else {
-			c.Saved = summary.NewSavedRun(g.Out, place, c.Seed, c.Plan(), run.Story)
 		}
 	}
 	if allSaved {
 		g.firstSeen.discard()
 	}
+}
+
+func (g *gate) saveOne(c *summary.Counterexample) error {
+	run, exists := c.Run()
+	c.Text = c.Format(run, g.Columns)
+	if !exists {
+		return nil
+	}
+	c.Cites = run.Story.Source
+	if c.Number == 0 && !g.SaveMinor {
+		return nil
+	}
+	place, err := g.Store.SaveCounterexample(c, run)
+	if err != nil {
+		return err
+	}
+	c.Saved = summary.NewSavedRun(g.Out, place, c.Seed, c.Plan(), run.Story)
+	return nil
 }

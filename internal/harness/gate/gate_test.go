@@ -5,11 +5,13 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/search"
 )
 
@@ -116,5 +118,36 @@ func TestJoinedGatesKeepTheirDefects(t *testing.T) {
 	c := joined.Campaign()
 	if d := c.Defects[0]; c.ExitCode != 1 || c.Passed != 1 || c.Failed != 1 || d.Row != 1 || d.Problem.Command != "again" {
 		t.Errorf("got %+v", c)
+	}
+}
+
+type panickingStore struct{ Store }
+
+func (panickingStore) SaveCounterexample(*summary.Counterexample, reports.Run) (string, error) {
+	panic("a bug in a report")
+}
+
+func TestPanicInAReportKeepsTheSummary(t *testing.T) {
+	o := optionsOf(t, true)
+	o.Store = panickingStore{o.Store}
+	r := run(t, o)
+	if c := r.Campaign(); c.ExitCode != 1 || len(c.Defects) != 1 {
+		t.Errorf("got %+v", c)
+	}
+	if c := r.Counterexamples[0]; c.Saved != nil || !strings.Contains(c.Text, "a bug in a report") {
+		t.Errorf("got %q, saved as %v", c.Text, c.Saved)
+	}
+}
+
+func TestPanicInOneExplanationKeepsTheOthers(t *testing.T) {
+	o := optionsOf(t, true)
+	sound := run(t, o).Counterexamples[0]
+	sound.Text, sound.Saved = "", nil
+	broken := sound
+	broken.Shrunk, broken.Found.Outcome = nil, &runner.Outcome{} // it has no timeline
+	all := []summary.Counterexample{broken, sound}
+	(&gate{Options: o}).save(all)
+	if all[0].Err == nil || !strings.Contains(all[0].Text, "internal error") || all[1].Saved == nil {
+		t.Errorf("got %q, and the next one saved as %v", all[0].Text, all[1].Saved)
 	}
 }

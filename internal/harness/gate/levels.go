@@ -2,8 +2,10 @@ package gate
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
+	"github.com/picklock-dev/picklock/internal/base/panics"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
 )
@@ -21,10 +23,15 @@ func rerank(defects []decide.Defect, all []summary.Counterexample) {
 		if c.Shrunk != nil {
 			run, choice = c.Shrunk.Outcome, c.Shrunk.Choice
 		}
-		own := c.Described()
-		described, _ := own.DescribedBy(run, choice)
-		c.Describe(described)
-		defects[k] = c.Defect
+		err := panics.Catch(func() {
+			own := c.Described()
+			described, _ := own.DescribedBy(run, choice)
+			c.Describe(described)
+			defects[k] = c.Defect
+		})
+		if err != nil {
+			c.Shrunk, c.Err = nil, fmt.Errorf("it could not be explained: %w", err)
+		}
 	}
 	decide.Rank(defects)
 	major := decide.Showing(defects)

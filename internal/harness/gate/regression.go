@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/base/panics"
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
@@ -90,7 +91,7 @@ func (g *gate) replay(c RegressionCase) (Replay, error) {
 		return r, nil
 	}
 	if r.Remark, r.Passed = accepts(g.entriesOf(c.Implementation), choice.Defect); !r.Passed {
-		r.Story = artifact.Story(outcome, choice).String()
+		g.warn(panics.Catch(func() { r.Story = artifact.Story(outcome, choice).String() }))
 	}
 	return r, nil
 }

@@ -3,7 +3,6 @@ package cli
 import (
 	"errors"
 	"fmt"
-	"runtime"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -83,32 +82,6 @@ func Outcome(err error) (line string, code int) {
 // OneLine joins the lines of a message, and shows what in it would paint over a terminal.
 func OneLine(message string) string {
 	return visible.Line(strings.Join(strings.Fields(message), " "))
-}
-
-// DescribePanic says in one line what went wrong and where. It is for the deferred function that recovers.
-func DescribePanic(cause any) string {
-	message := OneLine(fmt.Sprint(cause))
-	if place := panicPlace(); place != "" {
-		message += " at " + place
-	}
-	return "internal error, please report it: " + message
-}
-
-// panicPlace is the innermost function of this program that panicked.
-func panicPlace() string {
-	var callers [64]uintptr
-	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers[:])])
-	panicking := false
-	for {
-		frame, more := frames.Next()
-		if panicking && !strings.HasPrefix(frame.Function, "runtime.") {
-			return fmt.Sprintf("%s, line %d", frame.Function, frame.Line)
-		}
-		panicking = panicking || frame.Function == "runtime.gopanic"
-		if !more {
-			return ""
-		}
-	}
 }
 
 // Interrupted returns an error if the command was interrupted before it had a result.

@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/foreign"
 	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/base/panics"
 	"github.com/picklock-dev/picklock/internal/base/textfile"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/spacetime"
@@ -89,7 +90,7 @@ func UntilInterrupted[T any](ctx context.Context, work func() (T, error)) (T, er
 		var err error
 		defer func() {
 			if cause := recover(); cause != nil {
-				err = &ExitError{ExitInternal, DescribePanic(cause)}
+				err = &ExitError{ExitInternal, panics.Describe(cause).Error()}
 			}
 			done <- err
 		}()

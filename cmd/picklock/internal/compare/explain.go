@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/internal/base/panics"
 	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -43,16 +44,26 @@ func (t *table) explainCell(cmd *cobra.Command, r row, c *cell, in *staging) err
 	defer runtime.GOMAXPROCS(processors)
 	e := &explainer{cmd: cmd, table: t, row: r, cell: c, staging: in, traced: map[*trial.Result]*tracedRun{}}
 	for _, bad := range badResults {
-		if err := e.saveSimplest(bad); err != nil {
+		if err := e.despitePanic(bad, func() error { return e.saveSimplest(bad) }); err != nil {
 			return err
 		}
 	}
 	for _, s := range c.unexplainedSymptoms() {
-		if err := e.explainSymptom(s); err != nil {
+		if err := e.despitePanic(s.result, func() error { return e.explainSymptom(s) }); err != nil {
 			return err
 		}
 	}
 	return cmd.Context().Err()
+}
+
+// despitePanic turns a panic into a note, since the table does not depend on a counterexample.
+func (e *explainer) despitePanic(r result, explain func() error) (err error) {
+	panicked := panics.Catch(func() { err = explain() })
+	if panicked != nil {
+		cli.WriteLine(e.cmd.ErrOrStderr(), "note: ", fmt.Sprintf("%s lacks a counterexample for %q under %s: %v",
+			e.cell.lock, r.name, e.cell.fault, panicked))
+	}
+	return err
 }
 
 func (e *explainer) saveSimplest(r result) error {

@@ -13,6 +13,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/envelope"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
+	"github.com/picklock-dev/picklock/internal/base/panics"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/table"
 	"github.com/picklock-dev/picklock/internal/trial"
@@ -37,7 +38,7 @@ func (e *envelopeCommand) bisect(cmd *cobra.Command, axis envelope.Axis) error {
 	fmt.Fprintf(out, "%s, against %s, %s at each value:\n", e.subject(), axis.Magnitude,
 		quantity.Plural(e.search.Seeds.Len(), "seed"))
 	held, broke := filepath.Join(e.folder, "held"), filepath.Join(e.folder, "broke")
-	if err := cmp.Or(e.save(held, bound.Held), e.save(broke, bound.Broke)); err != nil {
+	if err := cmp.Or(e.save(cmd, held, bound.Held), e.save(cmd, broke, bound.Broke)); err != nil {
 		return err
 	}
 	code := cli.ExitExpected
@@ -116,7 +117,7 @@ func (e *envelopeCommand) phaseAxis(i int, a envelope.Axis) chart.PhaseAxis {
 }
 
 // save writes the run on one side of the threshold. If there is none, it removes that of an earlier search.
-func (e *envelopeCommand) save(folder string, probe *envelope.Probe) error {
+func (e *envelopeCommand) save(cmd *cobra.Command, folder string, probe *envelope.Probe) error {
 	if err := reports.Replaceable(folder); err != nil {
 		return cli.Usage("--out: %s: %w", folder, err)
 	}
@@ -134,7 +135,11 @@ func (e *envelopeCommand) save(folder string, probe *envelope.Probe) error {
 	if _, broke := outcome.Find(runner.Wanted{Property: e.search.Property}); broke != probe.Broke {
 		return cli.Fail(cli.ExitNotDeterministic, fmt.Sprintf("seed %d had another result when it was rerun", probe.Seed))
 	}
-	if _, err := save.KeepOutcome(folder, setup, outcome, e.search.Property); err != nil {
+	panicked := panics.Catch(func() { _, err = save.KeepOutcome(folder, setup, outcome, e.search.Property) })
+	if panicked != nil { // the threshold does not depend on it
+		cli.WriteLine(cmd.ErrOrStderr(), "note: ", fmt.Sprintf("%s could not be written: %v", folder, panicked))
+	}
+	if err != nil {
 		return cli.Internal(err)
 	}
 	return nil
