@@ -226,12 +226,12 @@ func (tl *Timeline) endAt(h *hold, now instant, why Ending) {
 	if why.byItself() {
 		h.resume, h.resumes = c.last, h.depth
 		h.stale, h.depth = h.stale+h.depth, 0
-		log.expiries = append(log.expiries, expiry{position: tl.firstAt(now), acquire: c.last})
+		log.expiries = append(log.expiries, tl.expiryAt(now, c.last))
 	} else if why == EndsCrashed {
 		h.resume = c.last
 		if h.deadline != 0 {
 			// Nobody gives back what a dead process held. It ends with its lease, whether a record shows that or not.
-			log.expiries = append(log.expiries, expiry{position: tl.firstAt(instant{h.deadline, none}), acquire: c.last})
+			log.expiries = append(log.expiries, tl.expiryAt(instant{h.deadline, none}, c.last))
 		}
 	}
 }
@@ -263,7 +263,7 @@ func (tl *Timeline) outlived(h *hold, o *operation, returned bool, now instant) 
 	log := tl.locks[o.lock]
 	limit := instant{h.deadline, none}
 	if c := &log.holds[o.claim]; c.ending == EndsReleased && (!returned || limit.before(now)) {
-		log.expiries = append(log.expiries, expiry{position: tl.firstAt(limit), acquire: c.last})
+		log.expiries = append(log.expiries, tl.expiryAt(limit, c.last))
 	}
 }
 

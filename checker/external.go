@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -30,6 +31,21 @@ func (tl *Timeline) holderOf(process int, e *history.Event) int {
 // bounds what the client can rely on. The server's lease ends later if the client had to wait.
 func (tl *Timeline) hasAssumedLeases() bool {
 	return tl.external && tl.IsMutex() && slices.ContainsFunc(tl.Events, func(e history.Event) bool { return e.Assumed })
+}
+
+// expiryAt lets the hold of an acquire expire from the instant at which its client stops relying on it.
+//
+// A converted run has lost its settings, and its deadlines are one lease after each call. Such a deadline is too early
+// for the server: if a call from 0.1 s was served at 1.9 s, a lease of 2 s cannot expire before 3.9 s.
+func (tl *Timeline) expiryAt(end instant, acquire int) expiry {
+	o := &tl.operations[acquire]
+	call := &tl.Events[o.call]
+	lease := cmp.Or(call.Lease, tl.Header.Lease)
+	converted := tl.Header.Checks == nil && tl.Header.Implementation == ""
+	if converted && o.served != none && end == (instant{call.Time + lease, none}) {
+		end.time = max(end.time, tl.Events[o.served].Time+lease)
+	}
+	return expiry{position: tl.firstAt(end), acquire: acquire}
 }
 
 // assumedLeaseModel is the model of Check for a history with assumed leases.

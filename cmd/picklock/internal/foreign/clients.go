@@ -80,6 +80,9 @@ func (in *interpretation) joinIfShared(g grouping, joined *call) {
 			joined.Process, g.kind), fmt.Sprintf("pass --client %s if it does, or else --client process", g.kind),
 			leftOut, otherwise)
 	}
+	if found.doubtful > 0 && found.doubtful == len(found.premature) {
+		ask(false, func(r *Reading) { r.Client = g.kind })
+	}
 	certain := slices.ContainsFunc(found.forOthers, (*call).succeeded)
 	shares := certain || len(found.forOthers) > 0 && len(found.premature) == 0
 	switch {

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 const (
@@ -12,6 +14,8 @@ const (
 		"from the start of that call"
 	inheritedLease = "a renewal without a lease of its own has that of its hold"
 	partlyLeased   = "a hold without a lease lasts until it is released or reported lost"
+	lateGrants     = "the lease leaves %s without a hold until a renewal (the first at %s), since it counts from the " +
+		`call; to check mutual exclusion there, record each grant's "deadline", or each attempt as a call of its own`
 )
 
 // reliance follows the calls by which one client sets the lease of one lock.
@@ -34,6 +38,7 @@ func (in *interpretation) supplyLeases() {
 	if in.Header.Lease > 0 {
 		in.Assumed.withdraw(NoLease)
 	}
+	derived := in.grantsWithoutDeadline()
 	reliances := map[clientLock]*reliance{}
 	visit := func(step func(*reliance, *call)) func(*call) {
 		return func(c *call) {
@@ -50,9 +55,28 @@ func (in *interpretation) supplyLeases() {
 			r.latest = c
 		}
 	}))
-	endless := func(c call) bool { return acquires(c.F) && c.succeeded() && c.result.Deadline == 0 }
-	if in.Assumed.Has(DerivedDeadlines) && slices.ContainsFunc(in.calls, endless) {
+	if in.Assumed.Has(DerivedDeadlines) && len(in.grantsWithoutDeadline()) > 0 {
 		in.remark(partlyLeased)
+	}
+	in.reportLateGrants(derived)
+}
+
+func (in *interpretation) grantsWithoutDeadline() (grants []*call) {
+	for i := range in.calls {
+		if c := &in.calls[i]; acquires(c.F) && c.succeeded() && c.result.Deadline == 0 {
+			grants = append(grants, c)
+		}
+	}
+	return grants
+}
+
+// reportLateGrants counts the grants that came after the deadline that was derived for them, as when a client has
+// waited for a whole lease. Mutual exclusion does not see them.
+func (in *interpretation) reportLateGrants(grants []*call) {
+	inTime := func(c *call) bool { return c.result.Deadline == 0 || c.result.Deadline > c.result.Time }
+	late := slices.DeleteFunc(grants, inTime)
+	if len(late) > 0 {
+		in.remark(fmt.Sprintf(lateGrants, quantity.Plural(len(late), "grant"), in.where(late[0].end)))
 	}
 }
 

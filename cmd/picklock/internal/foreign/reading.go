@@ -21,10 +21,10 @@ type Reading struct {
 	Reentrant      bool
 
 	// These stand for the answers to questions that have no field above.
-	joinsProcesses  bool   // as with --client owner or worker, except for premature releases
-	refusesRenewals bool   // as with --refusal renew
-	leaseField      string // the unknown key that has the lease of its call
-	renewalName     string // the unknown operation that is a renewal
+	joinsProcesses  bool       // as with --client owner or worker, except for premature releases
+	refusesRenewals bool       // as with --refusal renew
+	leaseField      leaseField // the unknown key that has the lease of its call
+	renewalName     string     // the unknown operation that is a renewal
 }
 
 // Question is a decision that Interpret had to make by itself.

@@ -15,6 +15,9 @@ import (
 type sharing struct {
 	forOthers []*call // the renewals and releases of another's hold, except those that failed or were premature
 	premature []*call
+	// doubtful counts the premature releases for which the only evidence is a release after a failed acquire. That may
+	// be a cleanup, as in a finally block, and not the end of the earlier hold.
+	doubtful int
 	// toldApart says that the lock has refused one process what it allows the holder: a re-entry or a release.
 	toldApart bool
 }
@@ -24,6 +27,7 @@ type member struct {
 	count      int   // its holds that nobody has released
 	releasedBy *call // of another process, which has ended its latest hold
 	retrying   bool  // its latest release had no certain result
+	refused    bool  // its latest acquire has failed, after that hold was ended
 	granted    bool  // one of those holds is certain, and not just an acquire of unknown outcome
 }
 
@@ -68,6 +72,9 @@ func (in *interpretation) findSharing(g grouping) (found sharing) {
 		case c.F == history.Release && caller.releasedBy != nil && !caller.retrying && !h.isGranted():
 			found.premature = append(found.premature, caller.releasedBy)
 			isPremature[caller.releasedBy], caller.releasedBy = true, nil
+			if caller.refused {
+				found.doubtful++
+			}
 			return
 		case !c.failed() && (len(h.holders) > 0 || h.unsure != nil && h.unsure != caller):
 			found.forOthers = append(found.forOthers, c)
@@ -83,6 +90,7 @@ func (in *interpretation) findSharing(g grouping) (found sharing) {
 			return
 		}
 		h, caller := stateOf(c)
+		caller.refused = c.failed()
 		if !c.failed() {
 			h.acquire(caller, c)
 			latestLock[g.clients[c]] = c.Key
@@ -143,7 +151,7 @@ func (h *groupHold) release(caller *member, c *call) {
 		h.holders = slices.Delete(h.holders, own, own+1)
 	case last >= 0 && !refused:
 		h.holders[last].count--
-		h.holders[last].releasedBy = c
+		h.holders[last].releasedBy, h.holders[last].refused = c, false
 		h.holders = h.holders[:last]
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -15,68 +16,118 @@ import (
 // These match what other recorders call a lease and a renewal, in lower case and without separators.
 var (
 	leaseKey = regexp.MustCompile(
-		`^(own)?(ttl|lease|expir(e|es|y|ation)(in|after)?)(time|duration|[num]?s|secs?|seconds|millis)?$`)
+		`^(?:own)?(?:ttl|lease|expir(?:es|e|y|ation)(?:in|after)?)(time|duration|[num]?s|secs?|seconds|millis)?$`)
 	renewalWord = regexp.MustCompile(strings.Join(renewals, "|") + `|extend|touch|^ping|expire`)
 )
 
 // maxUnreadLease keeps identifiers and dates from being read as leases.
 const maxUnreadLease = 24 * time.Hour
 
-// unreadLease is an ignored field that may be the lease of its call.
-type unreadLease struct{ key, text string }
+// unitOfSuffix has the endings of leaseKey that name a unit.
+var unitOfSuffix = map[string]time.Duration{
+	"ns": time.Nanosecond, "us": time.Microsecond, "ms": time.Millisecond, "millis": time.Millisecond,
+	"s": time.Second, "sec": time.Second, "secs": time.Second, "seconds": time.Second,
+}
+
+// leaseField is an unknown key with the unit of its numbers.
+type leaseField struct {
+	key  string
+	unit time.Duration
+}
+
+// unreadLease is an ignored field that may be the lease of its call. Its unit is 0 unless its name has one.
+type unreadLease struct {
+	leaseField
+	text string
+}
 
 func (e *entry) noteLease(key string, v *value) {
-	if v.isScalar() && leaseKey.MatchString(separators.Replace(strings.ToLower(key))) {
-		e.leases = append(e.leases, unreadLease{key, v.text})
-	}
-}
-
-// length reads the field as a lease, or returns 0. A bare number gets the unit that brings it closest to --lease, and
-// none that is finer than the file's times. With --lease 2s, both 30 and 30000 are 30 s.
-func (in *interpretation) length(field unreadLease) time.Duration {
-	length, err := time.ParseDuration(field.text)
-	if err == nil {
-		return max(length, 0)
-	}
-	number, err := strconv.ParseFloat(field.text, 64)
-	if err != nil {
-		return 0
-	}
-	distance := func(nanoseconds float64) float64 { return math.Abs(math.Log(nanoseconds / float64(in.Lease))) }
-	for unit := max(in.timeUnit, time.Nanosecond); unit <= time.Second; unit *= 1000 {
-		candidate := math.Round(number * float64(unit))
-		if candidate > 0 && candidate <= float64(maxUnreadLease) && distance(candidate) < distance(float64(length)) {
-			length = time.Duration(candidate)
-		}
-	}
-	return length
-}
-
-// readLeaseFields gives each acquire and renewal the lease in the field that the reading names. If it names none, there
-// is a question for each field that differs from --lease.
-func (in *interpretation) readLeaseFields() {
-	if in.Lease == 0 || in.IgnoreValues {
+	if !v.isScalar() {
 		return
 	}
-	asked := map[string]bool{}
+	if match := leaseKey.FindStringSubmatch(separators.Replace(strings.ToLower(key))); match != nil {
+		e.leases = append(e.leases, unreadLease{leaseField{key, unitOfSuffix[match[1]]}, v.text})
+	}
+}
+
+// length reads the field as a lease, or returns 0. The unit is for a bare number.
+func (u unreadLease) length(unit time.Duration) time.Duration {
+	if length, err := time.ParseDuration(u.text); err == nil {
+		return max(length, 0)
+	}
+	number, err := strconv.ParseFloat(u.text, 64)
+	nanoseconds := math.Round(number * float64(unit))
+	if err == nil && nanoseconds > 0 && nanoseconds <= float64(maxUnreadLease) {
+		return time.Duration(nanoseconds)
+	}
+	return 0
+}
+
+// possibleUnits returns the unit in a field's name, or else all from that of the file's times up to seconds. They are
+// sorted by their distance from --lease, so that a question names the smallest difference that changes the verdict.
+func (in *interpretation) possibleUnits(field unreadLease) (units []time.Duration) {
+	if field.unit != 0 {
+		return []time.Duration{field.unit}
+	}
+	for unit := max(in.timeUnit, time.Nanosecond); unit <= time.Second; unit *= 1000 {
+		units = append(units, unit)
+	}
+	distance := func(unit time.Duration) time.Duration { return (field.length(unit) - in.Lease).Abs() }
+	slices.SortStableFunc(units, func(x, y time.Duration) int { return cmp.Compare(distance(x), distance(y)) })
+	return units
+}
+
+// unreadLeases yields the fields that may be the lease of an acquire or renewal, with the positions of their events.
+func (in *interpretation) unreadLeases(yield func(int, unreadLease) bool) {
 	for _, c := range in.calls {
 		if !c.setsLease() || c.ownLease() > 0 {
 			continue
 		}
 		for _, position := range []int{c.begin, c.end} {
 			for _, field := range in.originOf(position).leases {
-				length := in.length(field)
-				switch {
-				case length == 0:
-				case field.key == in.leaseField:
-					in.Events[position].Lease = length
-				case in.leaseField == "" && length != in.Lease && !asked[field.key]:
-					asked[field.key] = true
-					in.ask(fmt.Sprintf("%s: %.60q may be a lease of %v", in.where(position), field.key, length),
-						`record it as "own_lease" in the unit of the times if it is, or else pass --value ignore`, true,
-						func(r *Reading) { r.leaseField = field.key })
+				if !yield(position, field) {
+					return
 				}
 			}
+		}
+	}
+}
+
+// readLeaseFields gives each acquire and renewal the lease in the field that the reading names, or else asks for one.
+func (in *interpretation) readLeaseFields() {
+	if in.Lease == 0 || in.IgnoreValues {
+		return
+	}
+	if in.leaseField.key == "" {
+		in.askAboutLeaseFields()
+		return
+	}
+	for position, field := range in.unreadLeases {
+		if length := field.length(in.leaseField.unit); field.key == in.leaseField.key && length > 0 {
+			in.Events[position].Lease = length
+		}
+	}
+}
+
+// askAboutLeaseFields has a question for each possible unit of a field, unless the field only repeats --lease. With
+// --lease 2s, a "ttl" that is always 2000 repeats it. A "ttl" of 120 may be 120 ms or two minutes.
+func (in *interpretation) askAboutLeaseFields() {
+	asked, repeatedIn := map[leaseField]bool{}, map[string]time.Duration{}
+	for position, field := range in.unreadLeases {
+		units := in.possibleUnits(field)
+		if unit := cmp.Or(repeatedIn[field.key], units[0]); field.length(unit) == in.Lease {
+			repeatedIn[field.key] = unit
+			continue
+		}
+		for _, unit := range units {
+			answer, length := leaseField{field.key, unit}, field.length(unit)
+			if length == 0 || length == in.Lease || asked[answer] {
+				continue
+			}
+			asked[answer] = true
+			in.ask(fmt.Sprintf("%s: %.60q may be a lease of %v", in.where(position), field.key, length),
+				`record it as "own_lease" in the unit of the times if it is, or else pass --value ignore`, true,
+				func(r *Reading) { r.leaseField = answer })
 		}
 	}
 }

@@ -55,6 +55,13 @@ func TestProcessesOfOneOwner(t *testing.T) {
 			"stolen and re-entered", "0 acquire ok, 1 release ok" + rival + ", 0 acquire ok, 0 release ok, 0 release fail",
 			reentrant, violated,
 		},
+		{"handoff and cleanup", "0 acquire ok, 1 release ok, 9 acquire ok, 0 try-acquire fail, 0 release fail", "", asks},
+		{"stolen after a refusal", "0 acquire ok, 0 acquire fail, 1 release ok" + rival + ", 0 release fail", "", violated},
+		{
+			"stolen after a cleanup",
+			"0 acquire ok, 1 release ok, 0 acquire fail, 0 release fail, 0 acquire ok, 1 release ok" + rival +
+				", 0 release fail", "", violated,
+		},
 		{"two holders", "0 release info, 1 acquire ok, 0 acquire ok", "", violated},
 		{"two holders or a re-entry", "1 acquire ok, 0 acquire ok", reentrant, asks},
 		{"refusal beside a watchdog", "0 acquire ok, 2 renew ok, 1 try-acquire fail", reentrant, asks},
