@@ -27,6 +27,11 @@ func (s *script) get(at time.Duration, p int, e history.Event) *script {
 	return s.add(at, p, history.Invoke, history.Acquire, e).add(at, p, history.OK, history.Acquire, e)
 }
 
+// try makes an attempt that returns at once.
+func (s *script) try(at time.Duration, p int, result history.Type) *script {
+	return s.ask(at, p).add(at, p, result, history.Acquire, history.Event{Count: 1})
+}
+
 func (s *script) lock(at time.Duration, p int) *script { return s.get(at, p, history.Event{}) }
 
 func (s *script) lease(at time.Duration, p int, deadline time.Duration) *script {
@@ -123,6 +128,41 @@ func TestAnomalies(t *testing.T) {
 		}
 		if !slices.Equal(got, test.want) {
 			t.Errorf("%s: %v, want %v", test.name, got, test.want)
+		}
+	}
+}
+
+func TestSleepBetweenAttemptsIsNoWait(t *testing.T) {
+	const granted, refused, failed = history.OK, history.Fail, history.Info
+	after := func(first history.Type) *script { return run(1).try(1, 1, first).heal(5) }
+	returns := func(s *script, at time.Duration, result history.Type) *script {
+		return s.add(at, 1, result, history.Acquire, history.Event{Count: 1})
+	}
+	for name, test := range map[string]struct {
+		run   *script
+		stuck bool
+	}{
+		"granted after a sleep":         {after(failed).try(200, 1, granted), false},
+		"granted across the bound":      {returns(after(failed).ask(104, 1), 106, granted), false},
+		"in a new call at the end":      {after(refused).ask(199, 1).end(200), false},
+		"one error after a sleep":       {after(refused).try(200, 1, failed), false},
+		"one error, and then granted":   {after(failed).try(200, 1, failed).try(400, 1, granted), false},
+		"refused only within the bound": {after(refused).try(104, 1, refused).end(300), false},
+		"two errors, and then granted":  {after(failed).try(200, 1, failed).try(201, 1, failed).try(202, 1, granted), false},
+		"a release after a sleep":       {after(failed).unlock(200, 1), false},
+
+		"still refused":                 {after(refused).try(105, 1, refused), true},
+		"still refused, and in a call":  {after(refused).try(105, 1, refused).ask(300, 1).end(300), true},
+		"errors for the whole bound":    {after(failed).try(200, 1, failed).try(300, 1, failed), true},
+		"such errors, and then granted": {after(failed).try(6, 1, failed).try(106, 1, failed).try(300, 1, granted), true},
+		"retries until the bound":       {after(failed).try(20, 1, failed).try(105, 1, failed), true},
+		"a call that stays open":        {after(failed).ask(200, 1).end(300), true},
+		"a call that is granted late":   {returns(after(failed).ask(200, 1), 300, granted), true},
+		"a slow error and an open call": {returns(after(failed).ask(5, 1), 60, failed).ask(61, 1).end(106), true},
+	} {
+		report := CheckWithLateService(&test.run.History)
+		if report.has(Stuck) != test.stuck {
+			t.Errorf("%s: %v", name, report.Anomalies)
 		}
 	}
 }

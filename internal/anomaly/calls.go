@@ -35,6 +35,19 @@ type write struct {
 	hold          *hold
 }
 
+// attempt is one call of the lock. Its result is history.Invoke for as long as it is open.
+type attempt struct {
+	call   *history.Event
+	until  time.Duration
+	result history.Type
+}
+
+// servedWait is the attempts of a wait, and the return that has ended it.
+type servedWait struct {
+	attempts []attempt
+	end      *history.Event
+}
+
 // client is what one process believes of one of its holds.
 type client struct {
 	process, slot int
@@ -43,12 +56,11 @@ type client struct {
 	// hold is nil while it does not rely on the lock, and latest is its latest hold.
 	hold, latest *hold
 	deadline     time.Duration
-	// waiting is its first call since it was last served. It has asked until askedUntil, and still does if inCall.
-	waiting    *history.Event
+	// waiting has its attempts since it was last served. It has asked until askedUntil, and still does if inCall.
+	waiting    []attempt
 	askedUntil time.Duration
 	inCall     bool
-	// served has the first call and the last return of each wait that has ended.
-	served [][2]*history.Event
+	served     []servedWait
 	// asking is the first of its acquires since one had a result.
 	asking *history.Event
 }
@@ -114,6 +126,7 @@ func (r *calls) passTime(e *history.Event) {
 		}
 		if c.inCall {
 			c.askedUntil = e.Time
+			c.waiting[len(c.waiting)-1].until = e.Time
 		}
 		if c.inCall || c.acquired != nil {
 			contenders++
@@ -176,13 +189,16 @@ func (r *calls) endWait(c *client) {
 func (c *client) track(e *history.Event, served bool) {
 	c.inCall, c.askedUntil = e.Type == history.Invoke, e.Time
 	switch {
-	case c.inCall && c.waiting == nil:
-		c.call, c.waiting = e, e
 	case c.inCall:
 		c.call = e
-	case served && c.waiting != nil:
-		c.served = append(c.served, [2]*history.Event{cmp.Or(c.asking, c.call), e})
+		c.waiting = append(c.waiting, attempt{e, e.Time, e.Type})
+	case c.waiting == nil:
+	case served:
+		c.waiting[len(c.waiting)-1].result = history.OK // even if a release has failed
+		c.served = append(c.served, servedWait{c.waiting, e})
 		c.waiting = nil
+	default:
+		c.waiting[len(c.waiting)-1].result = e.Type
 	}
 }
 
