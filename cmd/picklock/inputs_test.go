@@ -233,6 +233,7 @@ func TestStoredVerdictsAreReadWhole(t *testing.T) {
 		"7f16eeb2/compare/crash", "7f16eeb2/compare/frozen", "7f16eeb2/compare/partition", "7f16eeb2/compare/race",
 		"3066aaff/compare/catching-up", "3066aaff/compare/failover", "3066aaff/compare/pause", "3066aaff/held",
 		"006e92f2/compare/failover", "006e92f2/compare/reentry", "006e92f2/drift", "006e92f2/loss", "006e92f2/reboot",
+		"70aa7684/session",
 	} {
 		run, err := reports.ReadRun(filepath.Join("testdata", "stored", dir))
 		if err != nil {

@@ -177,6 +177,26 @@ func TestTimestampGates(t *testing.T) {
 	}
 }
 
+// TestOpenCallGates runs gates that passed with 70aa7684, which named every open call as a defect. Only the call
+// of waiter_forgotten never returns. It also replays two runs of that release, one of which was cut short.
+func TestOpenCallGates(t *testing.T) {
+	directory, command := unpack(t, "70aa7684")
+	python := installRedisPy(t, directory)
+	for name, scenarios := range map[string][]string{
+		"waiter_forgotten": {"job-steps"}, "bounded_wait": {"job-fails"},
+		"first_run_waits": {"job-contention", "--seeds", "1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			arguments := append(gateOf(name+".py", python), "--impl", "python/Job", "--baseline", name+".yaml")
+			run(t, directory, command, append(arguments, scenarios...)...)
+		})
+	}
+	expectReplays(t, directory, command, map[string]string{"flood": "the same run: hash f5544a910a11d66b"},
+		"--in", "snowball.py", "--runtime", python)
+	expectReplays(t, directory, command, map[string]string{"open": "the same run: hash cb53d9d7a7b39c82"},
+		"--in", "waiter_forgotten.py", "--runtime", python)
+}
+
 // gateOf is the arguments that run the default suite on a file in Python or Node.
 func gateOf(file, python string) []string {
 	arguments := []string{"run", "--shrink-budget", "0s", "--in", file}

@@ -31,7 +31,7 @@ var additions = [][]string{
 		"sequence-overflow", "job-replica-partition", "job-sequence-overflow", "loop-replica-partition",
 		"loop-sequence-overflow",
 	},
-	{"late-start"}, // 006e92f2
+	{"late-start"}, // 006e92f2 and 70aa7684
 }
 
 // Counts reports whether the default seeds of a scenario of the suite are part of an entry's count.
