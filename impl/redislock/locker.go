@@ -164,7 +164,10 @@ func (l *Locker) Acquire(ctx context.Context, name string) (impl.Hold, error) {
 
 // TryAcquire is like Acquire, but does not wait. The error matches ErrTaken only if Redis has said so. A key that a
 // failed call or a released hold of this Locker has left does not count: TryAcquire removes it, or returns another
-// error. It first waits for a release that is still under way.
+// error. A hold counts as a rival until its Release returns.
+//
+// The Locker forgets a failed call about two leases later, or sooner if over 1,000 fail. After a longer outage the
+// network can still deliver that call's request, and its key then gives ErrTaken for one lease.
 func (l *Locker) TryAcquire(ctx context.Context, name string) (impl.Hold, error) {
 	return l.core.TryAcquire(ctx, name)
 }

@@ -53,7 +53,7 @@ func previousRelease(t *testing.T, servers *realserver.Sentinel, program string)
 func TestGraceInARollingUpgrade(t *testing.T) {
 	long.ForRelease(t)
 	t.Parallel()
-	for _, commit := range []string{"7f16eeb2", "3066aaff", "006e92f2"} {
+	for _, commit := range []string{"7f16eeb2", "3066aaff", "006e92f2", "70aa7684"} {
 		t.Run(commit, func(t *testing.T) { shareALedger(t, released.Build(t, commit, "testdata/previousgrace/main.go")) })
 	}
 }

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/redis/go-redis/v9"
+
+	"github.com/picklock-dev/picklock/impl"
 )
 
 // slowRelease delays the next release script, as a connection does that has gone silent.
@@ -177,23 +179,50 @@ func TestLateReplyDoesNotOvertakeTheRelease(t *testing.T) {
 func TestRefusalBesideOwnHoldsIsErrTaken(t *testing.T) {
 	withLink(t, func(t *testing.T, l *link) {
 		locks := lockerWithSteps(l, func(redis.Cmder, bool) { time.Sleep(time.Millisecond) })
-		var callers sync.WaitGroup
-		for i := range 8 {
-			callers.Go(func() {
-				for range 30 {
-					time.Sleep(time.Duration(i) * 300 * time.Microsecond)
-					hold, err := locks.TryAcquire(t.Context(), "job")
-					if err == nil {
-						err = hold.Release(t.Context())
-					}
-					if err != nil && !errors.Is(err, ErrTaken) {
-						t.Error(err)
-					}
-				}
-			})
+		l.scripts.Store(0)
+		grants, refusals := tryFromManyGoroutines(t, locks, func(hold impl.Hold) {
+			if err := hold.Release(t.Context()); err != nil {
+				t.Error(err)
+			}
+		})
+		if requests := l.scripts.Load(); refusals == 0 || requests != 2*grants+refusals {
+			t.Errorf("%d grants and %d refusals took %d requests", grants, refusals, requests)
 		}
-		callers.Wait()
 	})
+}
+
+// Each of these holds becomes a leftover, and a steady supply of those must not make a call fail.
+func TestRefusalBesideAbandonedReleasesIsErrTaken(t *testing.T) {
+	withLink(t, func(t *testing.T, l *link) {
+		locks := lockerWithSteps(l, func(redis.Cmder, bool) { time.Sleep(time.Millisecond) })
+		ended, cancel := context.WithCancel(t.Context())
+		cancel()
+		tryFromManyGoroutines(t, locks, func(hold impl.Hold) { _ = hold.Release(ended) })
+	})
+}
+
+func tryFromManyGoroutines(t *testing.T, locks *Locker, release func(impl.Hold)) (grants, refusals int64) {
+	var granted, refused atomic.Int64
+	var callers sync.WaitGroup
+	for i := range 8 {
+		callers.Go(func() {
+			for range 30 {
+				time.Sleep(time.Duration(i) * 300 * time.Microsecond)
+				hold, err := locks.TryAcquire(t.Context(), "job")
+				switch {
+				case err == nil:
+					granted.Add(1)
+					release(hold)
+				case errors.Is(err, ErrTaken):
+					refused.Add(1)
+				default:
+					t.Error(err)
+				}
+			}
+		})
+	}
+	callers.Wait()
+	return granted.Load(), refused.Load()
 }
 
 func TestLeftoversDoNotProlongARefusal(t *testing.T) {

@@ -3,12 +3,14 @@ package redislock
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -122,10 +124,8 @@ func terminateTLS(t *testing.T, target string) func(*redis.Options) {
 	return func(o *redis.Options) { o.Addr, o.TLSConfig = listener.Addr().String(), &tls.Config{RootCAs: roots} }
 }
 
-// The server closes every connection, so each hold's next renewal has to dial and to authenticate.
-func TestHoldSurvivesABrokenConnectionWithEachOption(t *testing.T) {
-	long.ForChange(t)
-	t.Parallel()
+// serverForEachOption starts a Redis that needs credentials, and returns connectionOptions with its transports.
+func serverForEachOption(t *testing.T) (*realserver.Redis, map[string]func(*redis.Options)) {
 	directory, err := os.MkdirTemp("", "") // t.TempDir can be too long for a socket's path
 	succeed(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(directory) })
@@ -135,6 +135,14 @@ func TestHoldSurvivesABrokenConnectionWithEachOption(t *testing.T) {
 	options := connectionOptions()
 	options["Network"] = func(o *redis.Options) { o.Network, o.Addr = "unix", socket }
 	options["TLSConfig"] = terminateTLS(t, server.Direct)
+	return server, options
+}
+
+// The server closes every connection, so each hold's next renewal has to dial and to authenticate.
+func TestHoldSurvivesABrokenConnectionWithEachOption(t *testing.T) {
+	long.ForChange(t)
+	t.Parallel()
+	server, options := serverForEachOption(t)
 	holds := map[string]impl.Hold{}
 	for option, set := range options {
 		for credentials, authenticate := range credentialOptions {
@@ -158,6 +166,60 @@ func TestHoldSurvivesABrokenConnectionWithEachOption(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
+}
+
+func TestHoldIsARivalUntilReleaseReturnsWithEachOption(t *testing.T) {
+	long.ForChange(t)
+	t.Parallel()
+	server, options := serverForEachOption(t)
+	for option, set := range options {
+		for credentials, authenticate := range credentialOptions {
+			t.Run(option+", "+credentials, func(t *testing.T) {
+				o := &redis.Options{Addr: server.Direct}
+				set(o)
+				authenticate(o)
+				client := redis.NewClient(o)
+				t.Cleanup(func() { _ = client.Close() })
+				tryDuringARelease(t, client)
+			})
+		}
+	}
+}
+
+// tryDuringARelease holds a release back, and tries the lock before and after its caller has given up.
+func tryDuringARelease(t *testing.T, client redis.UniversalClient) {
+	locks := newLocker(t, client, patientLease)
+	hold := mustAcquire(t, locks, t.Name())
+	var requests atomic.Int64
+	sending, refusedAgain := make(chan struct{}), make(chan struct{})
+	resume := sync.OnceFunc(func() { close(refusedAgain) })
+	defer resume()
+	client.AddHook(stepHook{step: func(cmd redis.Cmder, replied bool) {
+		switch {
+		case cmd.Name() != "evalsha":
+		case !replied && requests.Add(1) == 1:
+			close(sending)
+			<-refusedAgain
+		case replied && requests.Load() == 3: // the first attempt of the second try
+			resume()
+		}
+	}})
+	releasing, giveUp := context.WithCancel(t.Context())
+	defer giveUp()
+	released := make(chan error, 1)
+	go func() { released <- hold.Release(releasing) }()
+	<-sending
+	_, err := locks.TryAcquire(within(t, time.Minute), t.Name())
+	if n := requests.Load() - 1; !errors.Is(err, ErrTaken) || n != 1 {
+		t.Fatalf("during Release: got %v after %d requests, want ErrTaken after one", err, n)
+	}
+	giveUp()
+	if err := <-released; !errors.Is(err, context.Canceled) {
+		t.Fatalf("Release returned %v", err)
+	}
+	next, err := locks.TryAcquire(t.Context(), t.Name())
+	succeed(t, err)
+	succeed(t, hold.Release(t.Context()), next.Release(t.Context())) // neither was lost
 }
 
 // A planned failover behind one address leaves the pool full of connections to what is now a replica. Only the

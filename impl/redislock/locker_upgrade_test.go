@@ -76,7 +76,7 @@ func TestLockerRollingUpgrade(t *testing.T) {
 	// In 09924f68 a release only wakes the next waiter.
 	commits := []string{"09924f68", "821d2c2b", "ca5355ba", "7f16eeb2"}
 	if long.IsRelease() {
-		commits = append(commits, "51a622b8", "3066aaff", "006e92f2")
+		commits = append(commits, "51a622b8", "3066aaff", "006e92f2", "70aa7684")
 	}
 	for _, commit := range commits {
 		t.Run(commit, func(t *testing.T) { shareAName(t, servers, released.Build(t, commit, "testdata/previous/main.go")) })

@@ -25,7 +25,7 @@ func TestRollingUpgrade(t *testing.T) {
 	server := realserver.NewNetwork(t).ZooKeeper(2 * time.Second)
 	commits := []string{"09924f68", "821d2c2b", "ca5355ba"}
 	if long.IsRelease() {
-		commits = append(commits, "51a622b8", "7f16eeb2", "3066aaff", "006e92f2")
+		commits = append(commits, "51a622b8", "7f16eeb2", "3066aaff", "006e92f2", "70aa7684")
 	}
 	for _, commit := range commits {
 		t.Run(commit, func(t *testing.T) { shareAName(t, server, released.Build(t, commit, "testdata/released/main.go")) })

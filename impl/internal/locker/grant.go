@@ -20,6 +20,8 @@ type Grant struct {
 	endLive context.CancelFunc
 	vacated chan struct{} // closed when no hold is left
 
+	observer ReleaseObserver // may be nil
+
 	mutex    sync.Mutex // never held across a wait
 	name     string     // for the log; set by the first hold, or by discard
 	deadline time.Time
@@ -31,8 +33,6 @@ type Grant struct {
 	failure  error  // of the latest renewal
 	loss     error
 	release  *releaseAttempt // the current or final one; nil before the last hold is released
-
-	onRelease func(held bool)
 }
 
 // NewGrant starts to watch a deadline, which must come before the server can admit a rival. free is called after the

@@ -45,6 +45,9 @@ func (h *hold) Release(ctx context.Context) error {
 		if result := attempt.wait(ctx, h.locker.runtime); err == nil {
 			err = result
 		}
+		if h.grant.observer != nil {
+			h.grant.observer.ReleaseReturns()
+		}
 	}
 	return h.locker.describe("release", h.name, err)
 }

@@ -27,13 +27,16 @@ func (g *Grant) discard(name string) {
 	}
 }
 
-// OnRelease has begun called when the release of the grant begins, before any caller returns from it. held says that a
-// caller has received the grant. begun must not call the grant.
-func (g *Grant) OnRelease(begun func(held bool)) {
-	g.mutex.Lock()
-	defer g.mutex.Unlock()
-	g.onRelease = begun
+// ReleaseObserver follows the release of a grant. Its methods must not block or call the grant.
+type ReleaseObserver interface {
+	// ReleaseBegun is called once, before the first attempt. held is false for a grant that no caller has received.
+	ReleaseBegun(held bool)
+	// ReleaseReturns is called just before each Release of the last hold returns, whether or not the lock is free.
+	ReleaseReturns()
 }
+
+// Observe sets the observer. A Backend calls it before it returns the grant.
+func (g *Grant) Observe(o ReleaseObserver) { g.observer = o }
 
 // beginReleaseLocked ends the grant, unless that was done before. If it reports true, runRelease must follow.
 func (g *Grant) beginReleaseLocked() bool {
@@ -42,8 +45,8 @@ func (g *Grant) beginReleaseLocked() bool {
 	}
 	g.stopLocked()
 	g.release = &releaseAttempt{done: make(chan struct{})}
-	if g.onRelease != nil {
-		g.onRelease(g.held)
+	if g.observer != nil {
+		g.observer.ReleaseBegun(g.held)
 	}
 	g.runtime.begin()
 	close(g.vacated)

@@ -99,7 +99,7 @@ func New(r *locker.Runtime, env impl.Environment, c Config, lockKey func(string)
 	}
 	if c.Pool != nil {
 		b.admission.client, b.random = c.Pool, env.Random
-		b.leftovers = &leftovers{byName: map[string]map[string]*claim{}}
+		b.leftovers = &leftovers{clock: r.Clock, byName: map[string]map[string]*claim{}}
 	}
 	b.wakeups = newWakeups(r, c.Prefix+id)
 	if _, subscribes := env.Redis.(impl.RedisSubscriber); subscribes {
@@ -132,6 +132,10 @@ func (b *Backend) Acquire(ctx context.Context, name string, wait bool) (*locker.
 // Close implements locker.Backend.
 func (b *Backend) Close() error {
 	b.wakeups.disconnect()
+	if b.leftovers != nil { // the application may keep the closed Locker, so drop the cleanups that Close cut short
+		b.leftovers.close()
+		b.wakeups.removeAll()
+	}
 	return nil
 }
 

@@ -181,7 +181,7 @@ func (c *claim) accept(ctx context.Context, token int64, ttl time.Duration) (*lo
 	}
 	h := &heldKey{claim: c, token: token}
 	h.grant = c.runtime.NewGrant(token, c.deadline(since, ttl), h.free)
-	h.grant.OnRelease(func(held bool) { c.leftovers.add(c, held) })
+	h.grant.Observe(h)
 	c.renewals.add(h, since, ttl)
 	return h.grant, nil
 }
@@ -253,7 +253,7 @@ func (c *claim) release(ctx context.Context) (gone bool, err error) {
 // withdraw removes the place or the key of a failed call, in the background, until those have expired anyway.
 func (c *claim) withdraw() {
 	c.ended.Store(true)
-	c.leftovers.add(c, false)
+	c.leftovers.addFailed(c)
 	began, crowded := c.runtime.Clock.Now(), c.cleanups.Add(1) > maxCleanups
 	c.runtime.Retry(func(ctx context.Context) bool {
 		slot, err := c.admitCleanup(ctx)
@@ -276,11 +276,10 @@ func (c *claim) withdraw() {
 
 // endCleanup keeps the claim among the leftovers for as long as a key can last that the cleanup has failed to remove.
 func (c *claim) endCleanup(err error) {
-	if err == nil || goredis.Permanent(err) || c.leftovers == nil {
-		c.leftovers.unpin(c)
-		return
+	if err != nil && !goredis.Permanent(err) {
+		c.leftovers.remember(c)
 	}
-	c.runtime.Clock.AfterFunc(c.Lease, func() { c.leftovers.unpin(c) })
+	c.leftovers.unpin(c)
 }
 
 // heldKey is a claim that has the lock.
@@ -292,10 +291,22 @@ type heldKey struct {
 	schedule
 }
 
+// ReleaseBegun implements locker.ReleaseObserver.
+func (h *heldKey) ReleaseBegun(held bool) {
+	if held {
+		h.leftovers.beginRelease(h.claim)
+	} else {
+		h.leftovers.addFailed(h.claim)
+	}
+}
+
+// ReleaseReturns implements locker.ReleaseObserver.
+func (h *heldKey) ReleaseReturns() { h.leftovers.addReleased(h.claim) }
+
 // free implements locker.Free.
 func (h *heldKey) free(ctx context.Context) (retry bool, err error) {
 	defer func() {
-		h.leftovers.released(h.claim)
+		h.leftovers.endFirstRelease(h.claim)
 		if !retry {
 			h.leftovers.unpin(h.claim)
 		}

@@ -87,6 +87,12 @@ func (w *wakeups) remove(id string) {
 	delete(w.waiters, id)
 }
 
+func (w *wakeups) removeAll() {
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	clear(w.waiters)
+}
+
 // deliver drops a message for a call that has ended. The cleanup of that call has passed the lock on.
 func (w *wakeups) deliver(message string) {
 	w.messages.Add(1)

@@ -1,0 +1,102 @@
+package redislock
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+	"unsafe"
+	"weak"
+
+	"github.com/redis/go-redis/v9"
+)
+
+// failingHook fails each request while it is down.
+type failingHook struct {
+	*slowRelease
+
+	down *atomic.Bool
+}
+
+func (h failingHook) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
+	return func(ctx context.Context, cmd redis.Cmder) error {
+		if h.down.Load() {
+			return errors.New("no reply")
+		}
+		return next(ctx, cmd)
+	}
+}
+
+// trackedNames tells which calls are still in memory, since each keeps its name.
+type trackedNames []weak.Pointer[byte]
+
+func (n *trackedNames) next() string {
+	name := fmt.Sprintf("order-%032d", len(*n)) // too long to share an allocation
+	*n = append(*n, weak.Make(unsafe.StringData(name)))
+	return name
+}
+
+func (n *trackedNames) alive() (count int) {
+	synctest.Wait()
+	runtime.GC()
+	for _, name := range *n {
+		if name.Value() != nil {
+			count++
+		}
+	}
+	return count
+}
+
+func TestFailedCallsLeaveBoundedMemory(t *testing.T) {
+	const lease, limit = 100 * time.Millisecond, 1000
+	withLink(t, func(t *testing.T, l *link) {
+		client, down := l.client(0), new(atomic.Bool)
+		client.AddHook(failingHook{down: down})
+		locks := newLocker(t, client, WithLease(lease))
+		var names trackedNames
+		down.Store(true)
+		for range 3 * limit {
+			_, _ = locks.TryAcquire(t.Context(), names.next())
+			synctest.Wait()
+		}
+		if n := names.alive(); n != 2*limit {
+			t.Errorf("%d calls are kept; want %d that are retried and as many that were given up", n, limit)
+		}
+		time.Sleep(2 * lease)
+		if n := names.alive(); n != limit {
+			t.Errorf("%d calls are kept after the retries, want %d", n, limit)
+		}
+		time.Sleep(lease)
+		down.Store(false)
+		hold, err := locks.TryAcquire(t.Context(), "job")
+		succeed(t, err)
+		succeed(t, hold.Release(t.Context()))
+		if n := names.alive(); n != 0 {
+			t.Errorf("%d calls are kept after their keys have expired", n)
+		}
+	})
+}
+
+func TestCloseDropsFailedCalls(t *testing.T) {
+	withLink(t, func(t *testing.T, l *link) {
+		client, down := l.client(0), new(atomic.Bool)
+		client.AddHook(failingHook{down: down})
+		locks := newLocker(t, client)
+		down.Store(true)
+		var names trackedNames
+		_, _ = locks.TryAcquire(t.Context(), names.next())
+		time.Sleep(defaultLease + time.Second) // its cleanup gives up, while those of the next two go on
+		_, _ = locks.TryAcquire(t.Context(), names.next())
+		_, _ = locks.Acquire(within(t, time.Millisecond), names.next())
+		before := names.alive()
+		_ = locks.Close()
+		if after := names.alive(); before != 3 || after != 0 {
+			t.Errorf("%d calls are kept before Close and %d after it, want 3 and 0", before, after)
+		}
+		runtime.KeepAlive(locks)
+	})
+}
