@@ -40,7 +40,8 @@ func TestProductionPage(t *testing.T) {
 		return string(text)
 	}
 	tested := read("redislock/production_test.go") + read("zklock/production_test.go")
-	blocks := regexp.MustCompile("(?s)```go\n(.*?)```").FindAllStringSubmatch(read("../docs/guides/production.md"), -1)
+	pages := read("../docs/guides/production.md") + read("../docs/reference/lockers.md")
+	blocks := regexp.MustCompile("(?s)```go\n(.*?)```").FindAllStringSubmatch(pages, -1)
 	if len(blocks) == 0 {
 		t.Fatal("the page has no code")
 	}

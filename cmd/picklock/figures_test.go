@@ -21,7 +21,7 @@ func TestFigurePages(t *testing.T) {
 	long.ForRelease(t)
 	blocks := regexp.MustCompile("(?s)```console(\n.*?)\n```")
 	images := regexp.MustCompile(`(?:\(|src=")\.\./(images/[\w-]+\.png)(?: |" title=)"(\S+)"`)
-	for _, name := range []string{"tutorials/getset-race.md", "tutorials/contention.md", "guides/production.md"} {
+	for _, name := range []string{"tutorials/getset-race.md", "tutorials/contention.md", "reference/lockers.md"} {
 		t.Run(name, func(t *testing.T) {
 			page, folder := strings.ReplaceAll(read(t, filepath.Join(docs, name)), "\\\n", ""), t.TempDir()
 			if !blocks.MatchString(page) || !images.MatchString(page) {

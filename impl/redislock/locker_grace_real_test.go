@@ -208,7 +208,7 @@ func TestGraceCoversAFailbackOnlyAfterADemotion(t *testing.T) {
 	}
 }
 
-// graceCommands are those that docs/guides/production.md adds to the ACL for WithGrace.
+// graceCommands are those that docs/reference/lockers.md adds to the ACL for WithGrace.
 const graceCommands = "+info +hmget +hlen +hscan"
 
 func TestGraceOnARestrictedServer(t *testing.T) {

@@ -201,7 +201,7 @@ func TestLockerFollowsAPlannedFailover(t *testing.T) {
 	succeed(t, locks.Do(t.Context(), "job", noWork))
 }
 
-// lockerCommands are those that docs/guides/production.md lists for an ACL, but for the two on channels.
+// lockerCommands are those that docs/reference/lockers.md lists for an ACL, but for the two on channels.
 const lockerCommands = "+eval +evalsha +time +exists +get +set +del +pexpire +pttl +hget +hset +hdel " +
 	"+zadd +zcard +zrange +zrank +zrem +zremrangebyrank +zscore +wait"
 

@@ -12,7 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/impl/redislock"
 )
 
-// docs/guides/production.md shows these functions.
+// docs/guides/production.md and docs/reference/lockers.md show these functions.
 
 func run(ctx context.Context, client redis.UniversalClient, work func(context.Context, int64) error) error {
 	locks, err := redislock.New(client) // one for the whole program

@@ -15,7 +15,7 @@ import (
 	"github.com/picklock-dev/picklock/impl/zklock"
 )
 
-// docs/guides/production.md shows billOnce.
+// docs/reference/lockers.md shows billOnce.
 
 func billOnce(ctx context.Context, servers []string, bill func(ctx context.Context, token int64) error) error {
 	locks, err := zklock.Connect(servers) // once for the whole program

@@ -1,4 +1,4 @@
-// Package locks_test runs the whole suite on each lock that docs/guides/production.md recommends, and on its mutants.
+// Package locks_test runs the whole suite on each lock that docs/reference/lockers.md recommends, and on its mutants.
 package locks_test
 
 import (

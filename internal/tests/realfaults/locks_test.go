@@ -27,7 +27,7 @@ const (
 	staleServer        // a member of an ensemble answers without a quorum
 )
 
-// lock is a configuration that docs/guides/production.md recommends, or a mutant of one.
+// lock is a configuration that docs/reference/lockers.md recommends, or a mutant of one.
 type lock struct {
 	label   string // in the manual
 	entry   string // in the catalogue
