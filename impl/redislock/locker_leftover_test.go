@@ -12,8 +12,6 @@ import (
 	"time"
 
 	"github.com/redis/go-redis/v9"
-
-	"github.com/picklock-dev/picklock/impl"
 )
 
 // slowRelease delays the next release script, as a connection does that has gone silent.
@@ -180,49 +178,55 @@ func TestRefusalBesideOwnHoldsIsErrTaken(t *testing.T) {
 	withLink(t, func(t *testing.T, l *link) {
 		locks := lockerWithSteps(l, func(redis.Cmder, bool) { time.Sleep(time.Millisecond) })
 		l.scripts.Store(0)
-		grants, refusals := tryFromManyGoroutines(t, locks, func(hold impl.Hold) {
-			if err := hold.Release(t.Context()); err != nil {
-				t.Error(err)
-			}
-		})
+		var granted, refused atomic.Int64
+		var callers sync.WaitGroup
+		for i := range 8 {
+			callers.Go(func() {
+				for range 30 {
+					time.Sleep(time.Duration(i) * 300 * time.Microsecond)
+					hold, err := locks.TryAcquire(t.Context(), "job")
+					if err == nil {
+						granted.Add(1)
+						err = hold.Release(t.Context())
+					}
+					if errors.Is(err, ErrTaken) {
+						refused.Add(1)
+					} else if err != nil {
+						t.Error(err)
+					}
+				}
+			})
+		}
+		callers.Wait()
+		grants, refusals := granted.Load(), refused.Load()
 		if requests := l.scripts.Load(); refusals == 0 || requests != 2*grants+refusals {
 			t.Errorf("%d grants and %d refusals took %d requests", grants, refusals, requests)
 		}
 	})
 }
 
-// Each of these holds becomes a leftover, and a steady supply of those must not make a call fail.
-func TestRefusalBesideAbandonedReleasesIsErrTaken(t *testing.T) {
+// Before each attempt of one call, another call takes the lock and leaves its release behind. That hold was a real
+// rival, so the first call must get ErrTaken instead of removing one such leftover after another.
+func TestHoldReleasedDuringATryIsARival(t *testing.T) {
 	withLink(t, func(t *testing.T, l *link) {
-		locks := lockerWithSteps(l, func(redis.Cmder, bool) { time.Sleep(time.Millisecond) })
-		ended, cancel := context.WithCancel(t.Context())
-		cancel()
-		tryFromManyGoroutines(t, locks, func(hold impl.Hold) { _ = hold.Release(ended) })
-	})
-}
-
-func tryFromManyGoroutines(t *testing.T, locks *Locker, release func(impl.Hold)) (grants, refusals int64) {
-	var granted, refused atomic.Int64
-	var callers sync.WaitGroup
-	for i := range 8 {
-		callers.Go(func() {
-			for range 30 {
-				time.Sleep(time.Duration(i) * 300 * time.Microsecond)
-				hold, err := locks.TryAcquire(t.Context(), "job")
-				switch {
-				case err == nil:
-					granted.Add(1)
-					release(hold)
-				case errors.Is(err, ErrTaken):
-					refused.Add(1)
-				default:
-					t.Error(err)
+		var locks *Locker
+		var nested atomic.Bool
+		locks = lockerWithSteps(l, func(cmd redis.Cmder, replied bool) {
+			switch {
+			case replied:
+			case strings.Contains(cmd.String(), " "+defaultPrefix+" "):
+				time.Sleep(time.Millisecond)
+			case len(cmd.Args()) > 5 && nested.CompareAndSwap(false, true): // an attempt, and no lookup
+				defer nested.Store(false)
+				if hold, err := locks.TryAcquire(t.Context(), "job"); err == nil {
+					_ = hold.Release(within(t, time.Microsecond))
 				}
 			}
 		})
-	}
-	callers.Wait()
-	return granted.Load(), refused.Load()
+		if _, err := locks.TryAcquire(t.Context(), "job"); !errors.Is(err, ErrTaken) {
+			t.Errorf("got %v, want ErrTaken", err)
+		}
+	})
 }
 
 func TestLeftoversDoNotProlongARefusal(t *testing.T) {

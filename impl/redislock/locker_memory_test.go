@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -77,6 +78,39 @@ func TestFailedCallsLeaveBoundedMemory(t *testing.T) {
 		succeed(t, hold.Release(t.Context()))
 		if n := names.alive(); n != 0 {
 			t.Errorf("%d calls are kept after their keys have expired", n)
+		}
+	})
+}
+
+// Each cleanup hangs, as it does when it waits for a connection behind thousands of others.
+func TestCleanupsInProgressAreBounded(t *testing.T) {
+	const limit = 2000
+	withLink(t, func(t *testing.T, l *link) {
+		client, down := l.client(0), new(atomic.Bool)
+		var cleanups atomic.Int64
+		client.AddHook(stepHook{step: func(cmd redis.Cmder, replied bool) {
+			if !replied && strings.Contains(cmd.String(), " "+defaultPrefix+" ") {
+				cleanups.Add(1)
+				time.Sleep(time.Second)
+			}
+		}})
+		client.AddHook(failingHook{down: down})
+		locks := newLocker(t, opaque{client}, WithLease(time.Second)) // it cannot see the pool, so it sends all at once
+		down.Store(true)
+		fail := func(calls int) (sent int64) {
+			cleanups.Store(0)
+			for range calls {
+				_, _ = locks.TryAcquire(t.Context(), "job")
+			}
+			synctest.Wait()
+			return cleanups.Load()
+		}
+		if n := fail(limit + 100); n != limit {
+			t.Errorf("%d cleanups are in progress, want %d", n, limit)
+		}
+		time.Sleep(5 * time.Second)
+		if n := fail(1); n != 1 {
+			t.Errorf("a later call got %d cleanups, want 1", n)
 		}
 	})
 }

@@ -209,7 +209,7 @@ func tryDuringARelease(t *testing.T, client redis.UniversalClient) {
 	released := make(chan error, 1)
 	go func() { released <- hold.Release(releasing) }()
 	<-sending
-	_, err := locks.TryAcquire(within(t, time.Minute), t.Name())
+	_, err := locks.TryAcquire(within(t, 20*time.Second), t.Name())
 	if n := requests.Load() - 1; !errors.Is(err, ErrTaken) || n != 1 {
 		t.Fatalf("during Release: got %v after %d requests, want ErrTaken after one", err, n)
 	}

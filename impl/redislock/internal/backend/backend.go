@@ -46,8 +46,9 @@ type Backend struct {
 	signature string    // ends the ID of each call
 	random    io.Reader // for the IDs of calls; nil in the catalogue, whose processes are never cloned
 	serial    atomic.Int64
-	cleanups  atomic.Int64 // in progress
 	roundTrip atomic.Int64 // a slowly decaying maximum, in nanoseconds
+
+	cleanups, doubtfulCleanups atomic.Int64 // in progress; see cleanup.go
 
 	heartbeat time.Duration
 	timeout   time.Duration // of a request, whatever the client's options are

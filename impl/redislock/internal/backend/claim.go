@@ -51,9 +51,6 @@ type position struct {
 	poll bool
 }
 
-// maxCleanups bounds the retries that pile up when calls keep failing during an outage.
-const maxCleanups = 1000
-
 var errKeyGone = errors.New("its key on Redis is gone or has another owner")
 
 func (b *Backend) newClaim(name string) *claim {
@@ -248,38 +245,6 @@ func (c *claim) release(ctx context.Context) (gone bool, err error) {
 		}, nil)
 	}
 	return err == nil && reply.value == int64(0) && !reply.resent, err
-}
-
-// withdraw removes the place or the key of a failed call, in the background, until those have expired anyway.
-func (c *claim) withdraw() {
-	c.ended.Store(true)
-	c.leftovers.addFailed(c)
-	began, crowded := c.runtime.Clock.Now(), c.cleanups.Add(1) > maxCleanups
-	c.runtime.Retry(func(ctx context.Context) bool {
-		slot, err := c.admitCleanup(ctx)
-		defer slot.release()
-		if err == nil {
-			_, err = c.release(ctx)
-		}
-		done := err == nil || crowded || goredis.Permanent(err) || c.runtime.Clock.Since(began) > c.Lease
-		if done && err != nil && !goredis.Permanent(err) { // the caller has got a permanent error itself
-			c.runtime.CleanupFailed(c.name, err)
-		}
-		if done {
-			c.cleanups.Add(-1)
-			c.endCleanup(err)
-			c.wakeups.remove(c.id)
-		}
-		return done
-	})
-}
-
-// endCleanup keeps the claim among the leftovers for as long as a key can last that the cleanup has failed to remove.
-func (c *claim) endCleanup(err error) {
-	if err != nil && !goredis.Permanent(err) {
-		c.leftovers.remember(c)
-	}
-	c.leftovers.unpin(c)
 }
 
 // heldKey is a claim that has the lock.
