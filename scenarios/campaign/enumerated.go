@@ -64,10 +64,16 @@ func (row *Row) DefaultSeeds() scenarios.Seeds {
 	return seeds
 }
 
-// IsLateCase reports whether a default seed is one that the limit on enumerated cases left out up to 006e92f2.
+// IsLateCase reports whether a default seed is one that an earlier release's limit on enumerated cases left out.
 func (row *Row) IsLateCase(seed uint64) bool {
-	return row.Scenario.Cases == scenarios.Enumerated && seed > uint64(row.Scenario.Seeds) &&
-		slices.Equal(row.Seeds, row.DefaultSeeds())
+	e := row.enumeration()
+	if e == nil || !slices.Equal(row.Seeds, row.DefaultSeeds()) {
+		return false
+	}
+	if row.Scenario.Source != "" { // the user's file has had its own limit in each release
+		return seed > uint64(row.Scenario.Seeds)
+	}
+	return !e.RanInEachRelease(seed)
 }
 
 // Gaps lists the steps and disturbances that have no result among the row's Cases.

@@ -84,8 +84,8 @@ func (all occurrences) uncounted() string {
 	return fmt.Sprintf("%d in %s", others.seeds(), quantity.List(places))
 }
 
-// isLate reports whether only cases show it that 006e92f2 left out. An entry may be from that release, and then cannot
-// have their signatures or needs.
+// isLate reports whether only cases show it that an earlier release left out. An entry may be from that release, and
+// then cannot have their signatures or needs.
 func (x occurrence) isLate() bool { return x.row.IsLateCase(x.Seed) }
 
 // seed is what the rules for entries know of an occurrence.

@@ -19,6 +19,8 @@ type disturbance struct {
 	costsLease bool
 	// eachCall has a case for each of a job's calls as the rival.
 	eachCall bool
+	// faultFree says that it only orders calls and requests.
+	faultFree bool
 }
 
 type precondition func(*Enumeration, StepCase) bool
@@ -40,7 +42,16 @@ const expireSession, evictKeys = "expire session of", "evict * on server"
 const anyAction = RequestStep | StoreStep | WorkStep
 
 // disturbances has those without a fault first: their counterexamples are the simplest.
-var disturbances = []disturbance{
+var disturbances = slices.Concat(withoutFault(orderings), laterDisturbances)
+
+func withoutFault(table []disturbance) []disturbance {
+	for i := range table {
+		table[i].faultFree = true
+	}
+	return table
+}
+
+var orderings = []disturbance{
 	{name: "rival-works", at: anyAction, races: true, eachCall: true, apply: (*script).hold},
 	{name: "rival-call", at: RequestStep | StoreStep, needs: only(returns), races: true, eachCall: true, apply: wholeCall},
 	{
@@ -60,7 +71,9 @@ var disturbances = []disturbance{
 		s.rivalDelay = s.lease + s.gap/2 // several pieces of work can outlast the lease, although each one fits
 	}},
 	{name: "midnight", at: WorkStep, apply: func(s *script, at *Step) { s.midnight = at.Begin + s.gap/4 }},
+}
 
+var laterDisturbances = []disturbance{
 	{name: "lost-reply", at: RequestStep, reveals: true, apply: func(s *script, at *Step) {
 		s.inject("lose reply to %s of %s", at.Request, Actor)
 		s.mayLeakNode()
@@ -108,10 +121,10 @@ var disturbances = []disturbance{
 		s.cue = at.before()
 		s.lasts(at, 2*s.outage)
 	}},
-	{name: "waiter-leaves", at: RequestStep, needs: only(behindHolder, queues), apply: waiterLeaves},
+	{name: "waiter-leaves", at: RequestStep, needs: only(behindHolder, queues), faultFree: true, apply: waiterLeaves},
 	{name: "expires-waiting", at: RequestStep, needs: only(behindHolder, queues), apply: expiresWaiting},
-	{name: "same-instant", at: WorkStep, needs: only(firstRole), apply: sameInstant},
-	{name: "same-instant-try", at: WorkStep, needs: only(firstRole, isLock), apply: func(s *script, at *Step) {
+	{name: "same-instant", at: WorkStep, needs: only(firstRole), faultFree: true, apply: sameInstant},
+	{name: "same-instant-try", at: WorkStep, needs: only(firstRole, isLock), faultFree: true, apply: func(s *script, at *Step) {
 		s.programs[Actor][0] = "try"
 		sameInstant(s, at)
 	}},

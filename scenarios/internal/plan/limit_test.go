@@ -22,21 +22,22 @@ func largeProgram(t *testing.T, version, lockWrites int) *Enumeration {
 		}
 		survey.Add(step)
 	}
+	survey.Add(Step{Role: "refused", Name: "job.py:1", Source: "job.py:1", Kind: LineStep, Behind: true, InCall: true})
 	e, err := NewEnumeration(WithSurvey(stepsScenario(), enumeratedJob, survey.String()), enumeratedJob)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if n := len(e.Cases()); n <= defaultCases {
+	if n := len(e.Cases()); n <= FormerLimit {
 		t.Fatalf("there are only %d cases", n)
 	}
 	return e
 }
 
-func TestLimitKeepsLockWritesAndLikelyCases(t *testing.T) {
+func TestSurveyOf70aa7684KeepsItsRankedSeeds(t *testing.T) {
 	for _, lockWrites := range []int{1, 10, mostSteps[RequestStep]} {
-		e := largeProgram(t, SurveyVersion, lockWrites)
-		all, seeds := e.Cases(), slices.Collect(e.SeedsWithin(defaultCases).All())
-		want := defaultCases
+		e := largeProgram(t, rankedVersion, lockWrites)
+		all, seeds := e.Cases(), slices.Collect(e.SeedsWithin(FormerLimit).All())
+		want := FormerLimit
 		if lockWrites == mostSteps[RequestStep] {
 			want = len(all)
 		}
@@ -53,7 +54,7 @@ func TestLimitKeepsLockWritesAndLikelyCases(t *testing.T) {
 
 func TestEarlierSurveysAndSmallLimitsKeepTheFirstSeeds(t *testing.T) {
 	earlier, current := largeProgram(t, 3, 10), largeProgram(t, SurveyVersion, 10)
-	if got := earlier.SeedsWithin(defaultCases); !slices.Equal(got, scenarios.SeedsUpTo(defaultCases)) {
+	if got := earlier.SeedsWithin(FormerLimit); !slices.Equal(got, scenarios.SeedsUpTo(FormerLimit)) {
 		t.Errorf("a survey of 006e92f2 runs the seeds %v", got)
 	}
 	if got := current.SeedsWithin(5); !slices.Equal(got, scenarios.SeedsUpTo(5)) {
@@ -62,5 +63,26 @@ func TestEarlierSurveysAndSmallLimitsKeepTheFirstSeeds(t *testing.T) {
 	sameName := func(a, b StepCase) bool { return a.Name() == b.Name() }
 	if !slices.EqualFunc(earlier.Cases(), current.Cases(), sameName) {
 		t.Error("the seeds name other cases than in a survey of 006e92f2")
+	}
+}
+
+func TestLimitLeavesOutOnlyCasesWithAFault(t *testing.T) {
+	e := largeProgram(t, SurveyVersion, 1)
+	all := e.Cases()
+	if got := e.SeedsWithin(len(all)); !slices.Equal(got, scenarios.SeedsUpTo(len(all))) {
+		t.Errorf("within the limit, the seeds are %v", got)
+	}
+	seeds, lateRaces := slices.Collect(e.SeedsWithin(FormerLimit).All()), 0
+	for i, c := range all {
+		isRace := c.Step == nil || slices.Contains([]string{"rival-works", "holder-releases"}, c.Disturbance())
+		if isRace && !slices.Contains(seeds, uint64(i+1)) {
+			t.Errorf("%s is left out", c.Name())
+		}
+		if isRace && i >= FormerLimit {
+			lateRaces++
+		}
+	}
+	if len(seeds) != FormerLimit || lateRaces == 0 {
+		t.Errorf("%d cases run, and %d races have later seeds", len(seeds), lateRaces)
 	}
 }

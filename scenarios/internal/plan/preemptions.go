@@ -4,7 +4,7 @@ import "time"
 
 // preemptions is the table that the lines of a lock meet. In each case the actor stalls at the line, and acquires again
 // as soon as it has released, so that a late thread of the first hold meets the second.
-var preemptions = []disturbance{
+var preemptions = withoutFault([]disturbance{
 	{name: "preempted", at: LineStep, apply: preempted},
 	{name: "holder-releases", at: LineStep, needs: only(behindHolder), apply: func(s *script, at *Step) {
 		s.inject("end work of %s %s", Holder, at.before())
@@ -14,7 +14,7 @@ var preemptions = []disturbance{
 		s.inject("end work of %s %s", Actor, at.before())
 		preempted(s, at)
 	}},
-}
+})
 
 // preempted keeps the rival away until the actor has the lock, since its requests could make up for a lost wake-up.
 // Then it is the waiter for a release. It also comes after a lease, which shows whether the race has stopped a renewer.

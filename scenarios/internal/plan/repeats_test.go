@@ -18,14 +18,14 @@ func TestTheLimitCutsRepeatedLines(t *testing.T) {
 		t.Fatal(err)
 	}
 	all, met := e.Cases(), map[[2]string]bool{}
-	if s.Seeds != defaultCases || len(all) <= s.Seeds {
-		t.Fatalf("%d cases, a limit of %d, and defaultCases is %d", len(all), s.Seeds, defaultCases)
+	if len(all) <= FormerLimit {
+		t.Fatalf("there are only %d cases", len(all))
 	}
 	for i, c := range all {
 		if c.Step == nil {
 			continue
 		}
-		if meeting := [2]string{c.Step.Source, c.Disturbance()}; i < s.Seeds {
+		if meeting := [2]string{c.Step.Source, c.Disturbance()}; i < FormerLimit {
 			met[meeting] = true
 		} else if !met[meeting] {
 			t.Errorf("%s is cut, and no other case has %v", c.Name(), meeting)
