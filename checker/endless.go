@@ -6,7 +6,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
-// endlessCalls finds the calls that never return although nothing keeps them from it, see history.Event.Endless. Those
+// endlessCalls finds the calls that stay open although nothing keeps them from it, see history.Event.Endless. Those
 // of a job must have had a free lock for the bound. Another violation of the property explains such a call already.
 func (tl *Timeline) endlessCalls(bound time.Duration, f *findings) {
 	if len(f.violations) > 0 || tl.end == none {
@@ -28,8 +28,8 @@ func (tl *Timeline) endlessCalls(bound time.Duration, f *findings) {
 		}
 		if from < to && to > tl.Header.Resends.Due(from, bound) {
 			f.add(Violation{Kind: KindPending, Key: call.Key, From: from, To: to}, []int{o.call}, []int{o.client},
-				"%s by %s did not return from %s on, although %s and its requests were answered", what, tl.name(o.client),
-				from, although)
+				"%s by %s did not return between %s and %s, although %s and its requests were answered", what,
+				tl.name(o.client), from, to+tl.openFor(), although)
 		}
 	}
 }
@@ -44,4 +44,12 @@ func (tl *Timeline) unusedFrom() time.Duration {
 		from = max(from, w.end.time)
 	}
 	return from
+}
+
+// openFor is for how long after the workload the endless calls are known to have stayed open.
+func (tl *Timeline) openFor() time.Duration {
+	if tl.Header.Checks == nil {
+		return 0
+	}
+	return tl.Header.Checks.OpenFor
 }

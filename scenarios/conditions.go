@@ -35,7 +35,7 @@ const (
 	CancelledRelease   Warning = "cancelled-release"   // a caller that is cancelled in its section leaves the lock taken
 	ContendedError     Warning = "contended-error"     // without a fault, a Lock that can wait fails at once
 
-	HungCall Warning = "hung-call" // a call of a job never returns, while other machines do the work
+	HungCall Warning = "hung-call" // a call stays open, and may have a reason
 
 	// Errors of a job without a fault. "all" leaves them out, so that a gate that passed before them still does.
 	InterleavingError Warning = "interleaving-error" // a call fails only if its steps interleave with another's

@@ -26,6 +26,8 @@ type Checks struct {
 	Grace time.Duration `json:"grace"`
 	// StuckAfter is for how long a client of a measurement must wait in vain to be stuck; 0 = Grace.
 	StuckAfter time.Duration `json:"stuck_after,omitzero"`
+	// OpenFor is for how long after the workload the calls with Event.Endless stayed open, at least; 0 = not recorded.
+	OpenFor time.Duration `json:"open_for,omitzero"`
 	// Margin is by how much a lease may end early; 0 = the default.
 	Margin time.Duration `json:"margin,omitzero"`
 

@@ -110,8 +110,8 @@ type Event struct {
 	// Contended says of an acquire that ended in an error that it did compete for the lock: the server answered it, or
 	// another thread of its process held the lock or waited for it.
 	Contended bool `json:"contended,omitzero"`
-	// Endless says of an invocation that its call had not returned long after the end of the workload, although all
-	// requests of its machine had been answered.
+	// Endless says of an invocation that its call had not returned Checks.OpenFor after the end of the workload,
+	// although all requests of its machine had been answered.
 	Endless bool `json:"endless,omitzero"`
 	// Read says that an acquire or release is that of a reader of a read-write lock.
 	Read bool `json:"read,omitzero"`

@@ -241,7 +241,7 @@ func (w wording) ofCalls() string {
 	case cause.Returned, cause.Faulted, cause.Preceded:
 		return w.call() + " " + w.result(e)
 	case cause.NotReturned:
-		return w.say("%s, called at %s, never returned", w.call(), e.Time)
+		return w.say("%s, called at %s, had not returned by %s", w.call(), e.Time, w.To)
 	case cause.FailedAgain:
 		return w.say("%s failed too, the last at %s", quantity.Plural(w.Count, "later call"), e.Time)
 	case cause.Acquired:

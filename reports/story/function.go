@@ -146,7 +146,7 @@ func (w wording) ofFunction() string {
 		}
 		return text
 	case cause.NotReturned:
-		return w.say("the call that %s began at %s never returned", w.thread(), w.t.c.Events[e.CallID-1].Time)
+		return w.say("the call that %s began at %s had not returned by %s", w.thread(), w.t.c.Events[e.CallID-1].Time, w.To)
 	case cause.WaitsAt:
 		if e != nil {
 			return w.say("%s was waiting at %s when the run ended", w.thread(), Source(w.Clause.Source))

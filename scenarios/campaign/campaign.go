@@ -62,6 +62,8 @@ type Campaign struct {
 	Shard Shard
 	// Baseline lists accepted violations; it may be nil.
 	Baseline *Baseline
+	// AcceptsAll says that each violation will be accepted, as by a new baseline. No run is then cut short.
+	AcceptsAll bool
 	// Strict lists the warnings that count as violations, beside those that a lock names itself.
 	Strict []scenarios.Warning
 	// FailOn is the level from which a defect fails its lock: "critical", "high" or "medium". By default all do.
@@ -136,6 +138,9 @@ type Row struct {
 
 	// FirstPass has the result of each enumerated case by its seed. CaseResults adds their identities.
 	FirstPass map[uint64]CaseResult `json:"-"`
+
+	// wholeFlood is that of runner.Setup.
+	wholeFlood bool
 }
 
 // Setup is the run of one of the row's seeds.
@@ -144,6 +149,8 @@ func (row *Row) Setup(seed uint64) runner.Setup {
 		Scenario: row.Scenario, Implementation: row.Implementation, Locks: row.Locks, Seed: seed,
 		Transport: row.Transport, Strategy: row.Strategy,
 		Oversleep: oversleepOf(row.Scenario, seed, row.Oversleep, row.Sparing, row.Brief),
+		// A journal can have run without the baseline with which it is merged.
+		WholeFlood: row.wholeFlood && row.CutShort.Seeds == 0,
 	}
 }
 
@@ -229,10 +236,16 @@ func (c *Campaign) rows() ([]*Row, error) {
 			if c.Until != nil {
 				row.Expectation, row.Stated = scenarios.Expectation{Faults: row.Expectation.Faults}, false
 			}
+			row.wholeFlood = c.AcceptsAll || row.mayPassWithViolation()
 			rows = append(rows, row)
 		}
 	}
 	return rows, nil
+}
+
+// mayPassWithViolation reports whether a row accepts or expects violations.
+func (row *Row) mayPassWithViolation() bool {
+	return len(row.Accepted)+len(row.Known)+len(row.Expectation.Find)+len(row.Expectation.Allow) > 0 || row.FailOn != ""
 }
 
 // strictFor lists the warnings that fail a lock.
@@ -360,7 +373,7 @@ func (r *underway) next() (task, bool) {
 		Row: row.number, Place: row.cursor, Scenario: string(row.Scenario.Text), Implementation: row.Implementation,
 		Transport: r.Transport, Strategies: r.Strategies, Seeds: row.Seeds.Part(first, first+size),
 		Twice: r.Twice || row.cursor == r.checked(row), Until: r.Until, Oversleep: row.Oversleep, Sparing: row.Sparing,
-		Brief: row.Brief, FailOn: row.FailOn,
+		Brief: row.Brief, FailOn: row.FailOn, WholeFlood: row.wholeFlood,
 	}
 	if r.Until == nil || slices.Equal(r.Until, []runner.Wanted{{}}) { // a search for one violation takes it by any name
 		t.Named = r.NameDefects || len(row.Accepted) > 0 || row.FailOn != ""

@@ -72,7 +72,7 @@ func (p performer) perform(locks *runner.Locks, t task) answer {
 		setup := runner.Setup{
 			Scenario: s, Implementation: t.Implementation, Locks: locks, Seed: seed, Transport: t.Transport,
 			Strategy: strategyOf(seed, t.Strategies), Trace: sim.HashOnly,
-			Oversleep: oversleepOf(s, seed, t.Oversleep, t.Sparing, t.Brief),
+			Oversleep: oversleepOf(s, seed, t.Oversleep, t.Sparing, t.Brief), WholeFlood: t.WholeFlood || t.Measured,
 		}
 		outcome, one := p.runConfirmed(setup, t)
 		if crash, is := errors.AsType[*lockcode.Crash](outcome.Err); is {
@@ -206,7 +206,7 @@ func (p performer) attempt(setup runner.Setup) (outcome *runner.Outcome) {
 }
 
 // halts reports whether a user-supplied lock has hung the simulation. Its goroutines cannot be ended, so this process
-// runs no further seed. So does a run that exceeds the event limit or is on course for it, and code that does not load.
+// runs no further seed. So does a run that exceeds the event limit or is cut short, and code that does not load.
 func halts(setup runner.Setup, outcome *runner.Outcome) bool {
 	if errors.Is(outcome.Err, runner.ErrTooLong) || outcome.CutShort != "" {
 		return true

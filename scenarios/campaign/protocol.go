@@ -35,6 +35,8 @@ type task struct {
 	Sparing        bool             `json:"sparing,omitempty"`
 	Until          []runner.Wanted  `json:"until,omitempty"`    // the first seed that shows one of these ends the block
 	Measured       bool             `json:"measured,omitempty"` // the figures of the one seed are wanted
+	// WholeFlood is that of runner.Setup.
+	WholeFlood bool `json:"whole_flood,omitempty"`
 	// Named has each failing seed named after its defect. Those that an entry names do not end the block.
 	Named   bool               `json:"named,omitempty"`
 	Entries []impl.KnownDefect `json:"entries,omitempty"`

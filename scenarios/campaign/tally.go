@@ -11,7 +11,6 @@ import (
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
-	"github.com/picklock-dev/picklock/internal/base/textfile"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 )
@@ -113,7 +112,7 @@ func tallyOf(seed uint64, outcome *runner.Outcome, faults int) Tally {
 	}
 	if outcome.CutShort != "" {
 		t.CutShort = remark(seed, "was cut short after its violation, and ended the test: if it goes on, "+
-			outcome.CutShort+"; correct the violation, or raise "+textfile.EventLimitVariable)
+			outcome.CutShort+"; correct the violation, or accept it and run again")
 	}
 	if outcome.Warned != "" {
 		t.Warned = remark(seed, outcome.Warned)

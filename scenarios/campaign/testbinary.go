@@ -29,7 +29,7 @@ const (
 
 // Protocol is the version of what is said between a TestBinary and the process that uses it. It rises with every change
 // of Description, Setup, Outcome, task and answer, and of what they are made of.
-const Protocol = 21
+const Protocol = 22
 
 // TestPattern is what the flag -run of a test binary wants for the tests with these full names.
 func TestPattern(tests ...string) string {

@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"testing"
@@ -59,7 +58,7 @@ func (s *baseRunner) takeSteps(base plan.StepCase) (facts survey.BaseRunFacts, e
 	if err := rec.harnessError(); err != nil || rec.outcome.Evidence == nil {
 		return facts, err
 	}
-	if r.steps.full() && len(r.entry.Known) == 0 {
+	if r.steps.full() {
 		if err := s.refuseFlood(base, rec.history); err != nil {
 			return facts, err
 		}
@@ -82,11 +81,12 @@ func (s *baseRunner) takeSteps(base plan.StepCase) (facts survey.BaseRunFacts, e
 	return facts, nil
 }
 
-// refuseFlood fails if the seed of a case will be cut short or be too long. That ends the campaign, so more base runs
-// would only delay the result. It is given the history of a base run that has used up its requests.
+// refuseFlood fails if the seed of a case will be cut short. That ends the campaign, so more base runs would only delay
+// the result. It is given the history of a base run that has used up its requests.
 func (s *baseRunner) refuseFlood(c plan.StepCase, h *history.History) error {
-	if !slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Node == plan.Actor && enters(&e) }) {
-		return nil // it has only polled
+	hasEntered := slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Node == plan.Actor && enters(&e) })
+	if !s.endsAtFlood() || !hasEntered {
+		return nil
 	}
 	if _, violated := endOfFirstViolations(h); c.Step != nil && !violated {
 		return nil // a busy program has many such base runs, and each would cost a whole run
@@ -95,19 +95,12 @@ func (s *baseRunner) refuseFlood(c plan.StepCase, h *history.History) error {
 	if err != nil {
 		return err
 	}
-	rec, flood := whole.executeUpTo(s.t, shortFlood(s.eventLimit))
+	rec, flood := whole.executeUpToFlood(s.t)
 	if flood == "" {
 		return nil
 	}
 	if _, violated := endOfFirstViolations(rec.history); violated {
 		return fmt.Errorf("the case %s has a violation, and then %s", c.Name(), flood)
-	}
-	if !whole.lastsUntilItsEnd() {
-		return nil
-	}
-	rec = newRun(&whole.testCase).failAtLongFlood(s.t)
-	if errors.Is(rec.outcome.Err, ErrTooLong) {
-		return fmt.Errorf("in the case %s, %w", c.Name(), rec.outcome.Err)
 	}
 	return nil
 }

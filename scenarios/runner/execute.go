@@ -60,7 +60,7 @@ type run struct {
 	exposed  exposure
 	runaway  runaway
 	faulted  atomic.Bool // the history has a fault
-	floods   *floodWatch
+	pace     *paceWatch
 	spun     bool // a client has been slowed down outside of a wait
 	// dials counts those of each machine since a server last replied to it.
 	dials map[*sim.Node]int
@@ -88,6 +88,7 @@ type recording struct {
 	steps      int // the simulator's events
 	// hindered are the machines with an open call that a fault still affected at the end.
 	hindered []string
+	overdue  []warning.OverdueCall
 	// blockedLoop is nil unless a guest's event loop was blocked.
 	blockedLoop *sim.BlockedLoop
 	// oversleptAt is when a waiter of the workload last began to oversleep.

@@ -35,25 +35,12 @@ func eventLimit() (int, error) {
 	return limit, nil
 }
 
-// enforceEventLimit fails a run whose history has outgrown the limit. A run that is on course for ten times the limit
-// fails at a tenth of it, so that the refusal is quick.
+// enforceEventLimit fails a run whose history has outgrown the limit.
 func (r *run) enforceEventLimit() {
 	n := len(r.recorder.history.Events)
-	if r.recording.outcome.Err != nil || n <= r.eventLimit/10 {
-		return
-	}
-	if n > r.eventLimit || r.scenario.Grants == 0 && r.world.Now() < r.scenario.Until/100 && r.repeatsToTheEnd() {
+	if n > r.eventLimit && r.recording.outcome.Err == nil {
 		r.fail(fmt.Errorf("%w: %d history events after %v of %v, and the limit is %d; lower until or clients, or "+
 			"raise %s", ErrTooLong, n, r.world.Now().Round(time.Millisecond), r.scenario.Until, r.eventLimit,
 			eventLimitVariable))
 	}
-}
-
-func (r *run) repeatsToTheEnd() bool {
-	for _, program := range r.scenario.Programs { // order-free: all must repeat
-		if program.Rounds != 0 {
-			return false
-		}
-	}
-	return true
 }

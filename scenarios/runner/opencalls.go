@@ -7,12 +7,15 @@ import (
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/ownership"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
+	"github.com/picklock-dev/picklock/scenarios/internal/warning"
 )
 
-// A call that is still open after the workload may only be asleep. It gets this long to return, or twice the length of
-// the run, which is enough for a backoff that doubles. The limit on events bounds the cost of one that polls.
+// A call that is still open after the workload may only be slow. It can be a defect only after openCallPatience, or
+// twice the length of the run, which is enough for a backoff that doubles. The wait goes on for as long as its events
+// last, and idle time takes none.
 const (
 	openCallPatience = 10 * time.Minute
+	openCallHorizon  = 100 * 24 * time.Hour
 	openCallEvents   = 20_000
 )
 
@@ -21,9 +24,12 @@ type openCall struct {
 	*requests.Call
 
 	by *client
+	// lastTimer is when the last timer fires that its process had once the call was overdue.
+	lastTimer time.Duration
 }
 
-// awaitOpenCalls lets the world go on, and sets history.Event.Endless if no open call gets any further.
+// awaitOpenCalls lets the world go on. If all open calls outlast the patience or the events, it records them as overdue.
+// It sets history.Event.Endless for those whose wait was simulated whole, and which nothing else explains.
 func (r *run) awaitOpenCalls() {
 	open := r.openCalls()
 	for _, call := range open {
@@ -37,17 +43,38 @@ func (r *run) awaitOpenCalls() {
 	account, lastEvent := r.account, r.runaway.allSteps+openCallEvents
 	defer func() { r.account = account }()
 	progressed := func() bool {
-		return r.over() || slices.ContainsFunc(open, func(call openCall) bool { return !call.IsUnderWay() })
+		return r.over() || r.world.Failed() != nil ||
+			slices.ContainsFunc(open, func(call openCall) bool { return !call.IsUnderWay() })
 	}
+	ended := func() bool { return progressed() || r.runaway.allSteps > lastEvent }
 	r.seal()
-	r.world.RunUntil(r.world.Now()+max(openCallPatience, 2*r.world.Now()), func() bool {
-		return progressed() || r.runaway.allSteps > lastEvent
-	})
-	if progressed() || r.world.Failed() != nil {
+	start := r.world.Now()
+	patience := max(openCallPatience, 2*start)
+	r.world.RunUntil(start+patience, ended)
+	if progressed() {
 		return
 	}
+	waited := r.world.Now() - start
+	var overdue []openCall
 	for _, call := range open {
-		r.recorder.history.Events[call.Index-1].Endless = r.policy.mustReturn(call) && !r.isHindered(call.by)
+		if r.policy.mustReturn(call) && !r.isHindered(call.by) {
+			call.lastTimer = call.by.process.LastTimer(openCallHorizon)
+			overdue = append(overdue, call)
+			r.recording.overdue = append(r.recording.overdue, warning.OverdueCall{Call: call.Index, Waited: waited})
+		}
+	}
+	if waited < patience || len(overdue) == 0 {
+		return
+	}
+	r.world.RunUntil(r.world.Now()+openCallHorizon, ended)
+	if progressed() {
+		return
+	}
+	for _, call := range overdue {
+		if call.lastTimer <= r.world.Now() { // or that timer may still end the call's sleep
+			r.recorder.history.Events[call.Index-1].Endless = true
+			r.recorder.history.Header.Checks.OpenFor = patience
+		}
 	}
 }
 
@@ -57,7 +84,7 @@ func (r *run) openCalls() (open []openCall) {
 	}
 	for _, c := range r.clients {
 		if call := c.calls.Latest(); call != nil && call.Index > 0 && call.IsUnderWay() && !c.calls.Dead {
-			open = append(open, openCall{call, c})
+			open = append(open, openCall{Call: call, by: c})
 		}
 	}
 	return open

@@ -53,8 +53,11 @@ type Setup struct {
 	// NoReplyTimeout keeps a connection of the repaired ZooKeeper locks that brings only watch events, as releases up to
 	// 3066aaff did. A saved run in which no such connection was closed is replayed with it.
 	NoReplyTimeout bool `json:",omitempty"`
-	// WholeFlood keeps a flood of requests from ending the run, see Outcome.CutShort. Releases up to 006e92f2 ran so.
+	// WholeFlood keeps a flood of requests from ending the run, see Outcome.CutShort. Set it if the violation may be
+	// accepted.
 	WholeFlood bool `json:",omitempty"`
+	// FloodByPace ends the run where 70aa7684 did. A run that that release has cut short and saved is replayed with it.
+	FloodByPace bool `json:",omitempty"`
 
 	// Exchanges has the outcome tell what the servers were asked and answered.
 	Exchanges bool

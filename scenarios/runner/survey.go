@@ -41,12 +41,17 @@ func EnumerateBy(setup Setup, answer func(*survey.Surveyor, Setup)) *scenarios.S
 		return s // a run reports the error
 	}
 	surveys, key := cmp.Or(setup.Locks, global).surveys, [2]string{setup.Implementation, string(s.YAML())}
+	if setup.WholeFlood { // a flood can end a survey too
+		key[1] += "whole"
+	}
 	if known, has := surveys.Load(key); has {
 		return plan.WithSurvey(s, entry.Guarantees, known.(string))
 	}
 	e, _ := plan.NewEnumeration(s, entry.Guarantees) // only a survey can be invalid
 	surveyor := survey.New(e, survey.Rounds)
-	answer(surveyor, Setup{Scenario: s, Implementation: setup.Implementation, Locks: setup.Locks, Seed: 1})
+	answer(surveyor, Setup{
+		Scenario: s, Implementation: setup.Implementation, Locks: setup.Locks, Seed: 1, WholeFlood: setup.WholeFlood,
+	})
 	if !surveyor.Done() {
 		return plan.WithSurvey(s, entry.Guarantees, "")
 	}

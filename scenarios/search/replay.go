@@ -45,8 +45,8 @@ import (
 // The lines come in this order; those of the strategy, of the kind, of the mechanism and of decisions may be missing. A
 // line such as "oversleep after-2" before the seed says that waiters skip attempts, see runner.Oversleep. The line
 // "idle-rounds skipped" after it says the same of idle machines, see runner.Setup.AllIdleRounds. For the line
-// "reply-timeout reached" after that, see runner.Setup.NoReplyTimeout, and for "flood cut-short"
-// see runner.Setup.WholeFlood.
+// "reply-timeout reached" after that, see runner.Setup.NoReplyTimeout, and for "flood cut-at-share"
+// see runner.Setup.WholeFlood. "flood cut-short" is the same with runner.Setup.FloodByPace.
 //
 // A scenario is one that comes with the program, or the file scenario.yaml beside the replay file. The plan says what
 // goes wrong and the decisions how long messages and spans of programs take; the seed decides everything else. A
@@ -87,8 +87,24 @@ const (
 
 	replyTimeout, reached = "reply-timeout", "reached"
 
-	flood, cutShort = "flood", "cut-short"
+	flood, cutAtShare, cutByPace = "flood", "cut-at-share", "cut-short"
 )
+
+// readFlood reads how a flood ended a saved run.
+func readFlood(value string, setup *runner.Setup) error {
+	if value != cutAtShare && value != cutByPace {
+		return errors.New("want " + cutAtShare + " or " + cutByPace)
+	}
+	setup.FloodByPace = value == cutByPace
+	return nil
+}
+
+func floodOf(setup *runner.Setup) string {
+	if setup.FloodByPace {
+		return cutByPace
+	}
+	return cutAtShare
+}
 
 // replayLine is a line "key value" of a replay file: how it is read and written.
 type replayLine struct {
@@ -158,15 +174,12 @@ var replayLines = []replayLine{
 		}
 		return ""
 	}},
-	{flood, cutShort, true, func(r *Replay, value string) error {
-		r.CutShort = value == cutShort
-		if !r.CutShort {
-			return errors.New("want " + cutShort)
-		}
-		return nil
+	{flood, cutAtShare, true, func(r *Replay, value string) error {
+		r.CutShort = true
+		return readFlood(value, &r.Setup)
 	}, func(r *Replay) string {
 		if r.CutShort {
-			return cutShort
+			return floodOf(&r.Setup)
 		}
 		return ""
 	}},

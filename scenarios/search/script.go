@@ -86,7 +86,7 @@ func (s *Script) String() string {
 		b.WriteString(" " + replyTimeout + "=" + reached)
 	}
 	if s.CutShort {
-		b.WriteString(" " + flood + "=" + cutShort)
+		b.WriteString(" " + flood + "=" + floodOf(&s.Setup))
 	}
 	b.WriteString("\n")
 	for _, decision := range s.Decisions {
@@ -282,9 +282,9 @@ func (s *Script) set(word string) (err error) {
 			return fmt.Errorf("%s %q: want %s", replyTimeout, value, reached)
 		}
 	case flood:
-		s.CutShort = value == cutShort
-		if !s.CutShort {
-			return fmt.Errorf("%s %q: want %s", flood, value, cutShort)
+		s.CutShort = true
+		if err := readFlood(value, &s.Setup); err != nil {
+			return fmt.Errorf("%s %q: %w", flood, value, err)
 		}
 	case "transport":
 		s.Transport, err = runner.ParseTransport(value)

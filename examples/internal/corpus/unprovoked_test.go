@@ -20,6 +20,10 @@ var (
 	afterFailedWork = clients("run 200ms and fail", "wait 50ms, run 50ms") + "heal: 0s\nuntil: 3s\n"
 )
 
+func openCall(class string) *design {
+	return localGuest("python-open-"+class, "python/open_calls.py", class)
+}
+
 // unprovokedRows are about calls that go wrong although nothing else does.
 var unprovokedRows = []row{
 	// A call never returns.
@@ -36,6 +40,10 @@ var unprovokedRows = []row{
 		scenario: clients(holds("100ms", "5ms"), "wait 1s") + "heal: 0s\nuntil: 3s\n",
 	},
 	{design: restJob, label: "a call that sleeps beyond the run", scenario: afterFailedWork},
+	{design: openCall("Job"), scenario: afterFailedWork, warning: scenarios.HungCall},
+	{design: openCall("SleepsBesideHeartbeat"), scenario: afterFailedWork, warning: scenarios.HungCall},
+	{design: openCall("PollsForFiveMinutes"), scenario: afterFailedWork, warning: scenarios.HungCall},
+	{design: openCall("BlocksForAnHour"), scenario: afterFailedWork, warning: scenarios.HungCall},
 
 	// It ends in a programming error that its own code has not raised.
 	{

@@ -94,9 +94,11 @@ func PredateOversleep(entries []impl.KnownDefect) bool {
 
 // WasOverreported reports whether an earlier release reported a defect for code that does not have it. Its entry must
 // not fail for being stale, since the user has fixed nothing. Up to 09924f68 that were leaks, and up to 3066aaff the
-// errors of a lock that now gets the warning undeclared-error.
-func WasOverreported(name string, hasUndeclaredError bool) bool {
-	return name == cause.OfCrash(cause.Leak).Name || hasUndeclaredError && name == "errors/needless/acquire"
+// errors of a lock that now gets the warning undeclared-error. 70aa7684 did so for open calls that now get hung-call.
+func WasOverreported(name string, warnings []string) bool {
+	return name == cause.OfCrash(cause.Leak).Name ||
+		name == "errors/needless/acquire" && slices.Contains(warnings, "undeclared-error") ||
+		strings.HasPrefix(name, "stuck/open/") && slices.Contains(warnings, "hung-call")
 }
 
 // SignatureFor is the signature of a seed in the form in which an entry lists it.

@@ -2,12 +2,13 @@ package cause
 
 import (
 	"slices"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
-// NotReturned says that the call which Event began or continued never returned.
+// NotReturned says that the call which Event began or continued had not returned by To.
 const NotReturned Fact = "not-returned"
 
 // endlessCall says what a call did in place of returning.
@@ -17,7 +18,7 @@ func (a *analysis) endlessCall() []Clause {
 		return nil
 	}
 	all := a.Requests(a.Op(call))
-	open := Clause{Fact: NotReturned, Event: call, Source: a.Source(ledger.Last(all))}
+	open := Clause{Fact: NotReturned, Event: call, Source: a.Source(ledger.Last(all)), To: a.v.To + a.openFor()}
 	answered := ledger.Filter(all, func(e *ledger.Entry) bool { return e.Sent >= a.v.From && e.Arrived != 0 })
 	last := ledger.Last(answered)
 	if len(answered) >= repetitions && a.lasts(answered[0].Sent, last.Sent) {
@@ -42,4 +43,12 @@ func (a *analysis) topOfLoop(all, repeated []*ledger.Entry) *ledger.Entry {
 	return all[slices.IndexFunc(all, func(e *ledger.Entry) bool {
 		return slices.ContainsFunc(repeated, func(later *ledger.Entry) bool { return a.Source(later) == a.Source(e) })
 	})]
+}
+
+// openFor is for how long after the workload the call is known to have stayed open.
+func (a *analysis) openFor() time.Duration {
+	if a.header.Checks == nil {
+		return 0
+	}
+	return a.header.Checks.OpenFor
 }

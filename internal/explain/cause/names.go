@@ -130,9 +130,9 @@ var overlapRows = []*Kind{
 
 // waitRows: the lock is free, and no waiter takes it.
 var waitRows = []*Kind{
-	row("stuck/open/polling", "a call keeps sending requests and never returns, although nothing is in its way",
+	row("stuck/open/polling", "a call keeps sending requests and does not return, although nothing is in its way",
 		has(NotReturned), has(Repeated)),
-	row("stuck/open/silent", "a call waits in silence and never returns, although nothing is in its way",
+	row("stuck/open/silent", "a call waits in silence and does not return, although nothing is in its way",
 		has(NotReturned)),
 	row("stuck/asleep/no-reply", "a call keeps waiting for a reply that was lost",
 		has(Silent), has(Hung), has(Replied)).

@@ -20,8 +20,8 @@ type entryCheck struct {
 	whole bool
 	// byFormerName counts a seed that two entries accept for the one with its former name.
 	byFormerName bool
-	// hasUndeclaredError says that the lock has that warning.
-	hasUndeclaredError bool
+	// warnings are those of the lock.
+	warnings []string
 }
 
 // acceptedDefects compares the entries for one lock with its rows, and objects to those that do not fit.
@@ -68,7 +68,7 @@ func (o Options) entryCheckOf(rows []*campaign.Row, s sample) *entryCheck {
 			names = append(names, d.Name)
 		}
 		for _, w := range row.Warnings {
-			c.hasUndeclaredError = c.hasUndeclaredError || w.Name == scenarios.UndeclaredError
+			c.warnings = append(c.warnings, string(w.Name))
 		}
 	}
 	slices.Sort(names)
@@ -169,7 +169,7 @@ func (c *entryCheck) compare(k campaign.KnownDefect, row *campaign.Row) Defect {
 		d.Exact = &exact
 	}
 	if !d.Fails() && d.Counted && !inherited.inSuite() && !c.recurs(k) {
-		if d.absent = true; k.Seeds >= accepted.Recurring && !accepted.WasOverreported(k.Name, c.hasUndeclaredError) {
+		if d.absent = true; k.Seeds >= accepted.Recurring && !accepted.WasOverreported(k.Name, c.warnings) {
 			d.Status = Gone
 		}
 	}

@@ -15,6 +15,7 @@ func (g *gate) runCampaign(ctx context.Context) ([]*campaign.Row, error) {
 	}
 	ctx, cancel := g.untilDeadline(ctx)
 	defer cancel()
+	g.Campaign.AcceptsAll = g.WriteBaseline != ""
 	own := g.Campaign.Progress
 	g.Campaign.Progress = func(now campaign.Progress) {
 		if g.follow(now); own != nil {

@@ -113,6 +113,7 @@ func (m *machine) boot() bool {
 	m.process.Go("guest timer", m.tick)
 	m.process.SetTimeout(m.longestTimeout)
 	m.process.SetNextTimer(m.nextTimer)
+	m.process.SetLastTimer(m.lastTimer)
 	m.process.SetBackground(m.background)
 	if m.guest.launch.Language == "node" { // its event loop has the timers before the sockets
 		m.process.SetTimersFirst()
@@ -304,4 +305,20 @@ func (m *machine) nextTimer(after, before time.Duration) time.Duration {
 		before = micros(actions[i].id) - now
 	}
 	return before
+}
+
+// lastTimer is the span until the last timer that is due within a span, or 0. Like nextTimer, it reads no clock.
+func (m *machine) lastTimer(within time.Duration) time.Duration {
+	m.guest.mutex.Lock()
+	defer m.guest.mutex.Unlock()
+	if m.exited.Load() {
+		return 0
+	}
+	now := m.process.Node().Monotonic() + m.uptime
+	actions, _ := m.guest.process.step(m.last, newEvent("timers", (now+within).Microseconds())) // an error recurs
+	i := slices.IndexFunc(actions, func(a action) bool { return a.verb == "latest" })
+	if i < 0 {
+		return 0
+	}
+	return max(micros(actions[i].id)-now, 0)
 }

@@ -22,9 +22,12 @@ func ofJob(r *Recording) []Finding {
 }
 
 // hungCall finds a call of a job that was still open at the end, although no fault was left and nobody had worked for
-// as long as the liveness bound. It is for the calls that the checker cannot blame: they wait for a lost reply, or
-// the lock may be taken.
+// as long as the liveness bound. It is for the calls that the checker cannot blame: they wait for a lost reply, the
+// lock may be taken, or they are only overdue.
 func hungCall(r *Recording) (string, Site) {
+	if text, site := overdueCall(r); text != "" {
+		return text, site
+	}
 	last := r.first(history.WorkloadEnd)
 	if last < 0 {
 		return "", Site{}
@@ -55,8 +58,6 @@ func hungCall(r *Recording) (string, Site) {
 	text := fmt.Sprintf("a call of the job on %s had not returned %v after the faults were over", call.Node,
 		millis(end-r.Scenario.Heal))
 	switch {
-	case call.Endless:
-		text = fmt.Sprintf("a call of the job on %s never returned, although its requests were answered", call.Node)
 	case !r.faulty():
 		return "", Site{}
 	case slices.Contains(r.Hindered, call.Node):

@@ -35,6 +35,8 @@ type Recording struct {
 	Overslept bool
 	// Hindered are the machines with an open call that lacked a reply at the end, or had a dead connection.
 	Hindered []string
+	// Overdue are the other open calls for which the run has waited in vain.
+	Overdue []OverdueCall
 	// BlockedLoop is nil unless a guest's event loop was blocked.
 	BlockedLoop *sim.BlockedLoop
 }
@@ -70,6 +72,7 @@ var detectors = []struct {
 	{scenarios.RepeatedToken, habit(repeatedToken, acquired), false},
 	{scenarios.CancelledRelease, habit(cancelledRelease, released), false},
 	{scenarios.ContendedError, contendedError, false},
+	{scenarios.HungCall, overdueCall, false},
 }
 
 // Find lists the warnings of a run.
