@@ -23,9 +23,10 @@ func newExplain() *cobra.Command {
 	return &cobra.Command{
 		Use:   "explain [NAME...]",
 		Short: "Say why a defect happens and how to fix it",
-		Long: `Explain prints the reason for a defect or a warning, and its usual fix. Common
-defects come with a broken and a repaired example. The end of a name is enough
-if only one name has it. Without a NAME, it lists them all.`,
+		Long: `Explain prints the reason for a defect or a warning, and the variants of its
+fix, with when each applies. Common defects come with a broken and a repaired
+example. The end of a name is enough if only one name has it. Without a NAME,
+it lists them all.`,
 		Example: `  picklock explain overlap/deleted/release
   picklock explain no-ttl hung-call`,
 		RunE: explain,
@@ -78,14 +79,32 @@ func writeExplanation(out io.Writer, name string) {
 		}
 	}
 	table.Wrap(out, "Why:  ", "      ", repair.Of(name).Why)
-	onRedis, onZooKeeper := repair.Usual(name, false), repair.Usual(name, true)
-	table.Wrap(out, "Fix:  ", "      ", cmp.Or(onRedis, onZooKeeper, repair.NoFix))
-	if onRedis != "" && onZooKeeper != "" && onZooKeeper != strings.ReplaceAll(onRedis, "key", "node") &&
-		onZooKeeper != onRedis {
-		table.Wrap(out, "      ", "      ", "On ZooKeeper: "+onZooKeeper)
-	}
+	writeVariants(out, repair.Variants(name))
 	if example := fixes.Example(name); example != "" {
 		fmt.Fprintf(out, "\nAn example in Python, in which m.work stands for the work and m.store for a database:\n\n%s",
 			example)
+	}
+}
+
+func writeVariants(out io.Writer, variants []repair.Variant) {
+	if len(variants) == 0 {
+		variants = []repair.Variant{{Text: repair.NoFix}}
+	}
+	if len(variants) == 1 && variants[0].When == "" {
+		table.Wrap(out, "Fix:  ", "      ", variants[0].Text)
+		return
+	}
+	fmt.Fprintln(out, "Fix:  A run gets the first of these that applies to it.")
+	for _, v := range variants {
+		heading := "If " + v.When + ":"
+		switch {
+		case v.Extra:
+			heading = "In addition, if " + v.When + ":"
+		case v.When == "":
+			heading = "Otherwise:"
+		}
+		fmt.Fprintln(out)
+		table.Wrap(out, "      ", "      ", heading)
+		table.Wrap(out, "        ", "        ", v.Text)
 	}
 }

@@ -9,14 +9,14 @@ import (
 // byActivity puts the steps for what a client was seen to do before those for one that was merely silent.
 func byActivity(disconnected string, silent ...step) []step {
 	return append([]step{
-		given(cites(cause.Starved), unblockTheLoop),
-		given(cites(cause.NoSession), "Create a new ZooKeeper client when the session has expired. Every call of the "+
+		given(loopBlocked, unblockTheLoop),
+		given(sessionGone, "Create a new ZooKeeper client when the session has expired. Every call of the "+
 			"old one fails from then on."),
-		given(cites(cause.WroteInVain), replaceTheConnection),
-		given(hungUntilTimeout, "The client waits too long for a lost reply. Set its timeout well below the lease."),
-		given(cites(cause.Hung), "Give the client a timeout for connecting and for each request, well below the lease. "+
+		given(deadWrites, replaceTheConnection),
+		given(lateTimeout, "The client waits too long for a lost reply. Set its timeout well below the lease."),
+		given(hangs, "Give the client a timeout for connecting and for each request, well below the lease. "+
 			"It must close the connection, so that the next attempt uses a new one."),
-		given(cites(cause.Disconnected), disconnected),
+		given(unconnected, disconnected),
 	}, silent...)
 }
 
@@ -38,13 +38,9 @@ const (
 		"a flag, a mutex or other state set. Correct the one that stops the later calls."
 )
 
-func cites(fact cause.Fact) func(cause.Facts) bool {
-	return func(f cause.Facts) bool { return f.Has(fact) }
-}
-
-// citing limits a step to the causes with a fact.
-func (s step) citing(fact cause.Fact) step {
-	s.shown = cites(fact)
+// showing limits a step to the runs with a sign.
+func (s step) showing(shown *sign) step {
+	s.shown = shown
 	return s
 }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/internal/base/subject"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 )
 
@@ -13,8 +14,8 @@ type Program struct {
 	traits
 
 	language string
-	// ownFix replaces the fix that the name has.
-	ownFix string
+	// race is set if a race between threads explains the violation.
+	race *cause.Clause
 	// facts is nil for a program that is known only by its declarations.
 	facts *cause.Facts
 }
@@ -119,7 +120,7 @@ func Declared(name string, s *subject.Subject, zooKeeper bool) Program {
 	return Program{
 		subject.Table[traits]{Lock: ofLock, Job: ofJob, Loop: ofLoop}.For(s) | inGo.when(!guest) |
 			inPython.when(language == "python") | onZooKeeper.when(zooKeeper) | onRedis.when(!zooKeeper),
-		language, "", nil,
+		language, nil, nil,
 	}
 }
 
@@ -134,7 +135,7 @@ func Observed(f cause.Facts) Program {
 		p.traits |= ofClause(f, &f.Clauses[i])
 	}
 	p.traits |= ofIdleLoops(f)
-	p.ownFix, p.facts = raceFix(f), &f
+	p.race, p.facts = cause.ThreadRace(f.History, f.Clauses), &f
 	return p
 }
 
@@ -151,12 +152,16 @@ func (p Program) spell(text string) string {
 		}
 		return without
 	}
+	finally := either(inGo, "defer", "finally block")
+	if p.language == anyLanguage {
+		finally = "defer or finally block"
+	}
 	text = strings.NewReplacer(
 		"[key]", either(onZooKeeper, "node", "key"),
-		"[finally]", either(inGo, "defer", "finally block"),
+		"[finally]", finally,
 		"[stop]", either(ofLock, "end the hold", either(ofJob, "stop the work", "step down")),
 	).Replace(text)
-	return option.ReplaceAllStringFunc(text, func(word string) string {
+	text = option.ReplaceAllStringFunc(text, func(word string) string {
 		switch word = strings.Trim(word, "{}"); p.language {
 		case "python":
 			word = strings.ToLower(wordStart.ReplaceAllString(word, "_$0"))
@@ -165,4 +170,9 @@ func (p Program) spell(text string) string {
 		}
 		return "`" + word + "`"
 	})
+	reached, stalled := "one line", "another"
+	if p.race != nil {
+		reached, stalled = visible.Line(p.race.Stall.Meanwhile[0]), visible.Line(p.race.Stall.Line)
+	}
+	return strings.NewReplacer("[reached]", reached, "[stalled]", stalled).Replace(text)
 }

@@ -4,6 +4,7 @@ package repair
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
@@ -34,7 +35,7 @@ func Of(name string) *Repair {
 type step struct {
 	needs traits
 	// shown is a further condition on the facts of a run; nil = none.
-	shown func(cause.Facts) bool
+	shown *sign
 	text  string
 	// extra steps follow the first other one that fits.
 	extra bool
@@ -48,7 +49,7 @@ func only(text string) []step             { return []step{otherwise(text)} }
 func also(needs traits, text string) step { return step{needs: needs, text: text, extra: true} }
 
 // given is a step that only a run can justify.
-func given(shown func(cause.Facts) bool, text string) step { return step{shown: shown, text: text} }
+func given(shown *sign, text string) step { return step{shown: shown, text: text} }
 
 // besides makes a step an extra one.
 func (s step) besides() step {
@@ -57,7 +58,7 @@ func (s step) besides() step {
 }
 
 func (p Program) suits(s step) bool {
-	return p.has(s.needs) && (s.shown == nil || p.facts != nil && s.shown(*p.facts))
+	return p.has(s.needs) && (s.shown == nil || p.facts != nil && s.shown.holds(*p.facts))
 }
 
 func (s step) fixes(m cause.Mistake) step {
@@ -85,30 +86,49 @@ const NoFix = "No known fix fits; the counterexample has the facts."
 
 // Fix says what to change in a program that has a defect or a warning. It is "" if there is no such name.
 func (p Program) Fix(name string) string {
-	if p.facts == nil {
-		return p.fixOfName(name)
-	}
-	if flaw := p.facts.FlawBeyond(name); flaw != nil {
-		return cmp.Or(p.ownFix, p.spell(flaw.Fix), p.fixOfName(flaw.Name))
-	}
-	return p.fixOfName(name)
-}
-
-func (p Program) fixOfName(name string) string {
-	r, text := Of(name), ""
-	if r == nil {
+	if Of(name) == nil {
 		return ""
 	}
+	var texts []string
+	for _, v := range p.Choose(name) {
+		texts = append(texts, v.Text)
+	}
+	return cmp.Or(strings.Join(texts, " "), NoFix)
+}
+
+// Choose returns the variants that make up Fix: the first that suits the program, and then the extra ones that do.
+func (p Program) Choose(name string) (chosen []Variant) {
+	r := p.repairOf(name)
+	if r == nil {
+		return nil
+	}
 	for _, s := range r.steps {
-		switch {
-		case !p.suits(s), p.has(builtIn) && option.MatchString(s.text):
-		case text == "" && !s.extra:
-			text = s.text
-		case text != "" && s.extra:
-			text += " " + s.text
+		unavailable := p.has(builtIn) && option.MatchString(s.text)
+		if p.suits(s) && !unavailable && s.extra == (len(chosen) > 0) {
+			chosen = append(chosen, r.variant(s, p))
 		}
 	}
-	return cmp.Or(p.ownFix, p.spell(text), NoFix)
+	return chosen
+}
+
+// repairOf prefers what the facts of a run show to what its name says.
+func (p Program) repairOf(name string) *Repair {
+	if p.facts == nil {
+		return Of(name)
+	}
+	if p.race != nil {
+		return &threadRace
+	}
+	flaw := p.facts.FlawBeyond(name)
+	if flaw == nil {
+		return Of(name)
+	}
+	for i := range flawRepairs {
+		if r := &flawRepairs[i]; r.flaw == flaw && r.steps != nil {
+			return &r.Repair
+		}
+	}
+	return Of(flaw.Name)
 }
 
 // Usual is the fix for a name on one kind of server, without the facts of a run. It is "" if there is none.

@@ -43,6 +43,9 @@ func TestEveryPatternFitsAName(t *testing.T) {
 	for _, r := range table {
 		patterns = append(patterns, strings.Fields(r.names)...)
 	}
+	for _, r := range flawRepairs {
+		patterns = append(patterns, strings.Fields(r.under)...)
+	}
 	for _, c := range consequences {
 		patterns = append(patterns, strings.Fields(c.from+" "+c.names)...)
 	}

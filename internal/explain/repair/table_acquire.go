@@ -8,7 +8,7 @@ var acquireRepairs = []Repair{
 		"overlap/overwritten/acquire overlap/overwritten/getset stuck/leaked/clobbered leader/changed/taken",
 		[]step{
 			on(setOnlyTTL, "Set the TTL only if the lock was taken, in the same request: SET key token NX PX ttl."),
-			given(sawOtherValue, "The acquire has read the holder's value, and replaces it all the same. If it took that "+
+			given(readOtherValue, "The acquire has read the holder's value, and replaces it all the same. If it took that "+
 				"for expired, check the time that an attempt stores and how it is compared. Or let the server end the lock."),
 			on(afterRefusal, "Do not write to the [key] after the acquire was refused. Skip the work or try again, and "+
 				"let a dead holder's lock expire."),
@@ -40,7 +40,7 @@ var acquireRepairs = []Repair{
 			on(inCollection, "Give the key a TTL in the request that adds the holder, and let each member expire too."),
 			otherwise("Set the TTL in the request that takes the lock, as in SET key token NX PX ttl. With a library, " +
 				"pass its option for the expiry."),
-			given(releaseSucceeded, "Also let a release that has not removed the [key] try again, or fail.").besides(),
+			given(releasedInVain, "Also let a release that has not removed the [key] try again, or fail.").besides(),
 		},
 		"A client can crash or lose a reply after any request. If the key has no TTL then, nothing ever removes it.",
 	},
@@ -60,7 +60,7 @@ var acquireRepairs = []Repair{
 		"stuck/leaked/refreshed overlap/expired/shortened",
 		[]step{
 			on(inScript, "Let the script set the TTL only if it grants the lock, and never lower another holder's."),
-			given(cites(cause.Unbalanced), "Set the TTL only if a permit was taken, in one script with the count."),
+			given(unbalanced, "Set the TTL only if a permit was taken, in one script with the count."),
 			on(onRedis, "Set the TTL only if the lock was taken, in the same request: SET key token NX PX ttl."),
 		},
 		"A refused caller that sets the TTL changes the holder's lease, and callers that keep coming keep a dead " +
@@ -77,7 +77,7 @@ var acquireRepairs = []Repair{
 	{
 		"overlap/unlocked/error overlap/unlocked/no-request",
 		[]step{
-			given(skippedAcquire, "Request the lock on every path to the work, and wait for the reply before it begins."),
+			given(noAcquire, "Request the lock on every path to the work, and wait for the reply before it begins."),
 			otherwise("Treat an error or a timeout of the acquire as a refusal, and skip the work."),
 			also(ofJob|knewItHadNoLock, "If it is meant to run without the lock then, declare {FailsOpen}."),
 		},
@@ -105,7 +105,7 @@ var acquireRepairs = []Repair{
 			on(onZooKeeper, "Count the conflicting nodes with a lower sequence number, and succeed only if there are "+
 				"fewer than the limit."),
 			on(requestFailed, returnTheError),
-			given(countsInTransaction, "Correct the test of the transaction's reply: it must count every conflicting "+
+			given(inTransaction, "Correct the test of the transaction's reply: it must count every conflicting "+
 				"holder, and refuse at the limit."),
 			on(inScript, "Correct the test in the script: it must count every conflicting holder, and refuse at the "+
 				"limit."),

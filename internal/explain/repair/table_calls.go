@@ -5,7 +5,7 @@ var callRepairs = []Repair{
 	{
 		"errors/handle/*",
 		append([]step{
-			given(neverAsked, "No call of this handle has sent a request. Do not keep the result of a setup or a "+
+			given(neverSent, "No call of this handle has sent a request. Do not keep the result of a setup or a "+
 				"connection that has failed: try it again in the next call."),
 		}, byActivity(reconnectOrReset,
 			otherwise("Reset the handle's state on every path out of a hold or an acquire."),
@@ -31,7 +31,7 @@ var callRepairs = []Repair{
 	{
 		"errors/needless/acquire",
 		byActivity(reconnectOrReset,
-			given(parentExists, "The acquire fails because a parent node exists. Treat that reply as success when you "+
+			given(existingParent, "The acquire fails because a parent node exists. Treat that reply as success when you "+
 				"create the path."),
 			on(sentNothing, "The acquire fails without a request. Do not let the handle's own state, or an earlier "+
 				"result, refuse a free lock."),
@@ -74,7 +74,7 @@ var callRepairs = []Repair{
 	{
 		"code/panic/* code/failed/exit",
 		[]step{
-			given(panicsWithoutFault, "Correct the code at the cited line, which fails without any fault. Catching the "+
+			given(faultlessPanic, "Correct the code at the cited line, which fails without any fault. Catching the "+
 				"error would only hide the mistake, unless it is an expected result such as a refusal."),
 			otherwise("Handle the error at the cited line, also in timers and background tasks, and return it to the " +
 				"caller."),

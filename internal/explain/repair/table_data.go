@@ -65,7 +65,7 @@ var dataRepairs = []Repair{
 		[]step{
 			on(onRedis|failedOver, "Issue the larger of the next count and the server's time, since a promoted replica "+
 				"can have an older count."),
-			given(counterLost, "Issue the larger of the next count and the server's time, since the server can lose the "+
+			given(lostCounter, "Issue the larger of the next count and the server's time, since the server can lose the "+
 				"counter."),
 			on(onRedis, "Keep the counter in a key of its own that has no TTL and is never deleted."),
 		},

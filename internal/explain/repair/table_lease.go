@@ -1,17 +1,12 @@
 package repair
 
-import (
-	"github.com/picklock-dev/picklock/internal/explain/cause"
-	"github.com/picklock-dev/picklock/internal/explain/ledger"
-)
-
 // leaseRepairs are about how long the lock lasts.
 var leaseRepairs = []Repair{
 	{
 		"overlap/outlived/not-renewed",
 		[]step{
 			on(shortTTL, sendTheLease),
-			given(cites(cause.Starved), unblockTheLoop),
+			given(loopBlocked, unblockTheLoop),
 			on(renewsTooLate, "The renewal comes after the TTL has ended. Renew every third of the TTL, also while a "+
 				"piece of work runs."),
 			on(onRedis|ofJob, "No renewal is sent. If the job has a renewer, check that it starts, that the work does not "+
@@ -25,12 +20,12 @@ var leaseRepairs = []Repair{
 		"overlap/outlived/renewal-ended */unrenewed/gave-up */unrenewed/stopped fragile-renewal",
 		append([]step{
 			on(shortTTL, sendTheLease),
-			given(endedAfterError, keepRenewing),
+			given(renewerEnded, keepRenewing),
 		}, byActivity(reconnectToRenew,
 			on(requestFailed, keepRenewing),
 			otherwise("Keep renewing until the release, also after an error. Start a new renewer for each hold, and do "+
 				"not let it end with the acquire."),
-			given(mayHaveTimedOut, "The renewer must outlive that error.").besides(),
+			given(renewerHangs, "The renewer must outlive that error.").besides(),
 		)...),
 		"One lost reply is normal. A renewer that ends on it lets the lease run out under a holder that is well.",
 	},
@@ -40,7 +35,7 @@ var leaseRepairs = []Repair{
 			on(onZooKeeper, stopWithTheSession),
 			on(errorReply, "Correct the renewal, or handle the error that it gets. If none succeeds for a lease, "+
 				"[stop]."),
-			given(holdEndedEarly, "The hold ends because no renewal has completed. Give a renewal time for its reply, but "+
+			given(endedEarly, "The hold ends because no renewal has completed. Give a renewal time for its reply, but "+
 				"well below the lease, and send the next one while the lease lasts."),
 			otherwise("Set a timer that does not wait for the renewals, and [stop] before a lease has passed since " +
 				"the last successful one was sent."),
@@ -69,9 +64,9 @@ var leaseRepairs = []Repair{
 			on(recreated, "Do not create the key again in a renewal. Treat a missing key as the loss of the lock."),
 			on(inScript, "Let the script change the key only if it still has your token, and treat any other result as "+
 				"the loss of the lock."),
-			given(writtenBy(ledger.Reentry), "Check the owner and re-acquire in one script, and treat any other result "+
+			given(byReentry, "Check the owner and re-acquire in one script, and treat any other result "+
 				"as the loss of the lock."),
-			given(writtenBy(ledger.Background), "Let timers and background tasks write the key only in a script that "+
+			given(inBackground, "Let timers and background tasks write the key only in a script that "+
 				"checks the token, and stop them when their call or hold ends."),
 			otherwise("Renew with one script that sets the TTL only if the key still has your token, as a library's " +
 				"own method does, and treat any other result as the loss of the lock."),
@@ -106,7 +101,7 @@ var leaseRepairs = []Repair{
 		[]step{
 			on(otherToken, matchTheToken),
 			on(shortTTL, sendTheLease),
-			given(cites(cause.Starved), unblockTheLoop),
+			given(loopBlocked, unblockTheLoop),
 			on(sentInVain, "The renewal is sent and does not set the TTL. Correct the cited request."),
 			otherwise("Renew every third of the lease, from a timer that neither the work nor a slow request can hold " +
 				"up."),
@@ -163,7 +158,7 @@ var leaseRepairs = []Repair{
 			on(onZooKeeper, "Measure durations on the monotonic clock, and let the session end a dead holder's lock."),
 			on(relativeTTL, "Measure the lease on the monotonic clock, and leave a margin for the drift of the "+
 				"server's clock."),
-			given(serverClockStepped, "The clock that decides expiry is a server's. Let it only slew, and have the resource "+
+			given(serverClock, "The clock that decides expiry is a server's. Let it only slew, and have the resource "+
 				"check a fencing token."),
 			otherwise("Decide expiry by the server's clock, with a relative TTL or its TIME, and never by a client's."),
 		},

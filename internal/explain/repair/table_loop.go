@@ -68,8 +68,8 @@ var loopRepairs = []Repair{
 	{
 		"leader/none/silent",
 		[]step{
-			on(requestFailed, replaceTheConnection).citing(cause.WroteInVain).fixes(cause.AfterError),
-			on(requestFailed, reconnectToLead).citing(cause.Disconnected).fixes(cause.AfterError),
+			on(requestFailed, replaceTheConnection).showing(deadWrites).fixes(cause.AfterError),
+			on(requestFailed, reconnectToLead).showing(unconnected).fixes(cause.AfterError),
 			on(waitEnded, keepAcquiring).fixes(cause.AfterError),
 			on(requestFailed, limitTheWait+" The loop must outlive that error.").fixes(cause.AfterError),
 			on(keyExpired, acquireAfterExpiry).fixes(cause.AfterExpiry),

@@ -22,7 +22,7 @@ var releaseRepairs = []Repair{
 				"such as a sequential node with a random prefix."),
 			on(inScript, "Let the script delete the key only if it still has the token of this hold, and make a new "+
 				"random token for each acquire."),
-			given(sawOtherValue, "The release has read the other hold's value, and deletes the key all the same. Delete it "+
+			given(readOtherValue, "The release has read the other hold's value, and deletes the key all the same. Delete it "+
 				"only if it has your own token, and compare and delete in one script."),
 			on(readFirst|uniqueTokens, "Compare the token and delete the key in one script, and not in two requests."),
 			on(uniqueTokens, "Release with one script that deletes the key only if it still has your token, as a "+
@@ -73,7 +73,7 @@ var releaseRepairs = []Repair{
 				fixes(cause.FailedRenewal),
 			on(beforeTheWork, "Move the release behind the work. It is sent before the work begins, as by a block, a "+
 				"helper or an async function that has already returned.").fixes(cause.EarlyRelease),
-			given(releasedAfterFault, "Release only after all the work has ended. Wait for the work, and do not let a "+
+			given(afterFault, "Release only after all the work has ended. Wait for the work, and do not let a "+
 				"failed renewal or another error release the lock while it runs.").fixes(cause.EarlyRelease),
 			otherwise("Release only after all the work has ended: await it, and join its threads first.").
 				fixes(cause.EarlyRelease),
@@ -137,12 +137,12 @@ var releaseRepairs = []Repair{
 	{
 		"stuck/leaked/release stuck/leaked/permit",
 		[]step{
-			given(permitLostToFault, "A count cannot tell that a fault has lost a permit. Keep an entry for each holder, "+
+			given(lostPermit, "A count cannot tell that a fault has lost a permit. Keep an entry for each holder, "+
 				"with an expiry of its own."),
 			on(otherToken, matchTheToken),
 			on(sentNothing, "The release returns success without having sent a request. Send it on every path, and wait "+
 				"for its reply."),
-			given(releaseOnlyRead, "The release only reads the [key]. Look for an error, an early return or a wrong "+
+			given(onlyRead, "The release only reads the [key]. Look for an error, an early return or a wrong "+
 				"comparison after that read."),
 			on(requestFailed, "Repeat a release whose request fails, or return its error."),
 			otherwise(undoTheAcquire),

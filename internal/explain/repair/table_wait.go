@@ -1,7 +1,5 @@
 package repair
 
-import "github.com/picklock-dev/picklock/internal/explain/cause"
-
 // waitRepairs are about waiters that do not get a free lock.
 var waitRepairs = []Repair{
 	{
@@ -48,9 +46,9 @@ var waitRepairs = []Repair{
 		[]step{
 			on(onZooKeeper, "Wait in a loop: look again after each event, and at once if the node to watch is already "+
 				"gone."),
-			given(lostItsConnection, reconnectToAcquire),
-			given(pollsSlowly, "The waiter does go on, but too late. Shorten its pause, and limit any backoff."),
-			given(polls, "Keep trying in a loop, with pauses of at most the lease, also after an error."),
+			given(connectionLost, reconnectToAcquire),
+			given(slowPolling, "The waiter does go on, but too late. Shorten its pause, and limit any backoff."),
+			given(polling, "Keep trying in a loop, with pauses of at most the lease, also after an error."),
 			otherwise("Wait in a loop: try again once the subscription is set, after each notification, and after a " +
 				"timeout of at most the key's TTL."),
 		},
@@ -59,7 +57,7 @@ var waitRepairs = []Repair{
 	{
 		"stuck/asleep/no-request stuck/idle/no-request code/deadlock/local",
 		byActivity(reconnectOrReset, otherwise(resetTheFlags),
-			given(cites(cause.Hung), "Also reset any flag or mutex in a [finally].").besides()),
+			given(hangs, "Also reset any flag or mutex in a [finally].").besides()),
 		"A flag or a mutex that an error leaves set keeps every later call from reaching the server.",
 	},
 	{
