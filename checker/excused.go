@@ -12,9 +12,6 @@ type ExcusedOverlap struct {
 	Overlap    Violation
 }
 
-// isLenient reports whether the limitations apply. They do not in a measurement.
-func (tl *Timeline) isLenient() bool { return tl.Header.Checks == nil || !tl.Header.Checks.Unexcused }
-
 // excuses counts the excused overlaps of one property, and keeps the first of each limitation.
 type excuses struct {
 	count int

@@ -213,13 +213,13 @@ func (tl *Timeline) through(at time.Duration) instant {
 func (tl *Timeline) exempt(r *reliance) (windows []window, lost time.Duration) {
 	lost = never.time
 	o := &tl.operations[r.acquire]
-	if row := tl.failedOpen(o); row != nil && tl.isLenient() { // also with a grant, of which it has not heard
+	if row := tl.failedOpen(o); row != nil && tl.Header.Excuses() { // also with a grant, of which it has not heard
 		return []window{{instant{r.start.time, none}, never, row}}, r.start.time
 	} else if !tl.granted(o) {
 		return nil, lost
 	}
 	for _, l := range tl.losses(r) {
-		if lost = min(lost, l.at); !l.minor && tl.isLenient() {
+		if lost = min(lost, l.at); !l.minor && tl.Header.Excuses() {
 			windows = append(windows, tl.unaware(r, l)...)
 		}
 	}

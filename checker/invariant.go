@@ -38,7 +38,7 @@ func (tl *Timeline) judgeInvariant(_ Options, f *findings) Verdict {
 	}
 	writers := slices.DeleteFunc(slices.Clone(tl.owners.Calls()), func(c *keys.Call) bool { return !tl.changesData(c) })
 	for _, excuse := range dataExcuses {
-		if tl.isLenient() && slices.ContainsFunc(writers, func(c *keys.Call) bool { return excuse.applies(tl, c) }) {
+		if tl.Header.Excuses() && slices.ContainsFunc(writers, func(c *keys.Call) bool { return excuse.applies(tl, c) }) {
 			v := unknown("the invariant does not hold, which is excused: %s", excuse.text)
 			v.Exempted, v.Limit = 1, excuse.text
 			return v

@@ -58,7 +58,7 @@ func (tl *Timeline) judgeTurns(_ Options, f *findings) Verdict {
 				tl.name(first.to.client), quantity.Span(turns.From, turns.To))
 		}
 		row := tl.excuseOfTurns(first, last)
-		if row == nil || !tl.isLenient() {
+		if row == nil || !tl.Header.Excuses() {
 			describe(f)
 		} else if i != continues { // an unbroken series of turns is one overlap
 			exempted.add(row, describe)

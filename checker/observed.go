@@ -53,7 +53,7 @@ func (tl *Timeline) releasesBeforeOverlaps(
 	}
 	for next, rivals := range tl.conflicts(log.claims) {
 		held := rivals[0]
-		if !tl.isLenient() { // earlier holders may work on long after their lease
+		if !tl.Header.Excuses() { // earlier holders may work on long after their lease
 			held = rivals[len(rivals)-1]
 		}
 		for k := firstAfter(tl.requests, next.start.position) - 1; k >= 0 && tl.requests[k] > held.start.position; k-- {
@@ -62,7 +62,7 @@ func (tl *Timeline) releasesBeforeOverlaps(
 				continue
 			}
 			o := &tl.operations[id]
-			if o.f() == history.Release && (tl.isLenient() || tl.hadKeyUntil(log, held, tl.requests[k])) {
+			if o.f() == history.Release && (tl.Header.Excuses() || tl.hadKeyUntil(log, held, tl.requests[k])) {
 				visit(held, next, o, tl.requests[k])
 			}
 			break

@@ -153,7 +153,7 @@ func (tl *Timeline) judgeWrite(log *lockLog, s *succession, w *write, f *finding
 		return false
 	}
 	counted := called
-	if !tl.isLenient() { // a gate excuses a write that is late only on its way
+	if !tl.Header.Excuses() { // a gate excuses a write that is late only on its way
 		counted = applied
 	}
 	other := s.latestOfOthers(w.client, counted)

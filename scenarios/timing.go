@@ -8,14 +8,11 @@ import (
 )
 
 // The values of Scenario.Timing. Each includes the lower ones. A saved run without the key has 0, and keeps its hash.
+// runner/rules.go has their effects.
 const (
-	// LossTiming is the least that a new run gives a scenario file with packet loss; see sim.Config.StrictResends.
+	// LossTiming is the least that a new run gives a scenario file with packet loss.
 	LossTiming = 1
-	// MeasuredTiming is what sweep, envelope and compare give a scenario file:
-	//   - TCP backs off and keeps connections alive as on Linux.
-	//   - ZooKeeper has its usual sync limit, renews sessions and resumes as a real one does, and the seed draws the phase
-	//     of its tick.
-	//   - The run goes on until a client that still waits can be called stuck.
+	// MeasuredTiming has TCP and ZooKeeper behave as real ones do, and lets a run last until a client can be called stuck.
 	MeasuredTiming = 2
 )
 

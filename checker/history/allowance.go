@@ -63,8 +63,15 @@ type Checks struct {
 	LongestLease time.Duration `json:"longest_lease,omitzero"`
 }
 
+// Excuses reports whether the checker applies its limitations to the history. It does not to a measurement's.
+func (h *Header) Excuses() bool { return h.Checks == nil || !h.Checks.Unexcused }
+
+// HelpsHolders reports whether the clients may have assumed deadlines, as in a gate. They have not in a measurement or
+// in the table of "picklock compare".
+func (h *Header) HelpsHolders() bool { return h.Excuses() && (h.Checks == nil || !h.Checks.AsDeployed) }
+
 // HasTableResults reports whether the history is that of a lock in a sweep or an envelope, which have the five results
 // of the table of "picklock compare".
 func (h *Header) HasTableResults() bool {
-	return h.Checks != nil && h.Checks.Unexcused && h.Function() == ""
+	return !h.Excuses() && h.Function() == ""
 }

@@ -28,7 +28,7 @@ func (d *director) audit(*client) {
 // auditApplication follows the workload of a job or a loop. What these do meanwhile is no part of the run.
 func (r *run) auditApplication() {
 	r.awaitOpenCalls()
-	if r.over() || r.world.Failed() != nil || r.scenario.Grants > 0 || !r.backend.available() || r.leftovers() == nil {
+	if r.over() || r.world.Failed() != nil || !r.rules.probes || !r.backend.available() || r.leftovers() == nil {
 		return
 	}
 	account := r.account

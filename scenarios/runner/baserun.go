@@ -114,7 +114,8 @@ func (s *baseRunner) newRun(scenario *scenarios.Scenario, injected faults.Plan, 
 		return nil, err
 	}
 	c := *s.testCase
-	c.scenario, c.setup.Oversleep = scenario, OversleepOf(c.setup.Scenario, 1)
+	c.use(scenario)
+	c.setup.Oversleep = OversleepOf(c.setup.Scenario, 1)
 	return c.dryRun(injected), nil
 }
 

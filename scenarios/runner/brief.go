@@ -21,7 +21,7 @@ type turns struct {
 // mayBeBrief leaves out the scenarios that measure a lock, and enumerated cases, which must follow their base runs.
 func (c *testCase) mayBeBrief() bool {
 	s := c.setup.Scenario
-	return c.policy.abridges && c.setup.Oversleep.After > 0 && s.Warning == "" && s.Grants == 0 &&
+	return c.policy.abridges && c.setup.Oversleep.After > 0 && s.Warning == "" && c.rules.oversleeps &&
 		s.Cases != scenarios.Enumerated
 }
 

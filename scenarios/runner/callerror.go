@@ -94,9 +94,13 @@ func (c *testCase) errorsIn(t *testing.T, order plan.PlainOrder) (kinds []string
 		return cached.([]string), true
 	}
 	scenario, cues, err := order.Scenario(c.scenario, c.entry)
-	plain := testCase{entry: c.entry, policy: c.policy, eventLimit: c.eventLimit, scenario: scenario}
+	if err != nil {
+		return nil, false
+	}
+	plain := testCase{entry: c.entry, policy: c.policy, eventLimit: c.eventLimit}
+	plain.use(scenario)
 	plain.setup = Setup{Implementation: c.entry.Name, Transport: Wire, Seed: 1}
-	if err != nil || plain.complete(t) != nil {
+	if plain.complete(t) != nil {
 		return nil, false
 	}
 	rec := plain.dryRun(cues).execute(t)

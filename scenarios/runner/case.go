@@ -16,8 +16,9 @@ import (
 // testCase is a Setup with nothing left to draw or look up.
 type testCase struct {
 	setup       Setup
-	seed        uint64 // as given; that of the setup is replaced by the scenario's FixedSeed
-	scenario    *scenarios.Scenario
+	seed        uint64              // as given; that of the setup is replaced by the scenario's FixedSeed
+	scenario    *scenarios.Scenario // set by use
+	rules       rules
 	entry       impl.Entry
 	policy      policy
 	expectation scenarios.Expectation
@@ -51,7 +52,9 @@ func newCase(setup Setup) (*testCase, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &testCase{setup: setup, scenario: concrete, entry: entry, policy: policyFor(&entry, concrete)}
+	c := &testCase{setup: setup, entry: entry}
+	c.use(concrete)
+	c.policy = policyFor(&entry, concrete, c.rules)
 	c.seed, c.setup.Seed = setup.Seed, cmp.Or(uint64(concrete.FixedSeed), setup.Seed)
 	c.setup.Transport = cmp.Or(c.policy.transport, setup.Transport)
 	c.setup.Oversleep.Brief = setup.Oversleep.Brief && c.mayBeBrief()
@@ -92,7 +95,7 @@ func (c *testCase) fits() error {
 		return fmt.Errorf("%s keeps its lock on one server and scenario %s has %d", name, s.Name, s.Servers)
 	case s.Misfit(c.entry.Guarantees) != "":
 		return fmt.Errorf("scenario %s does not fit %s: %s", s.Name, name, s.Misfit(c.entry.Guarantees))
-	case s.AsDeployed && (c.entry.Guarantees.IsJob() || c.entry.Guarantees.IsLoop()):
+	case c.rules.locksOnly && (c.entry.Guarantees.IsJob() || c.entry.Guarantees.IsLoop()):
 		return fmt.Errorf("scenario %s: as-deployed is for locks, and %s is none; remove the key", s.Name, name)
 	case lacks != "":
 		return fmt.Errorf("scenario %s needs a lock that declares %s, and %s does not", s.Name, lacks, c.entry.Name)

@@ -17,7 +17,7 @@ import (
 // check gives a recording its verdicts. It runs nothing.
 func (c *testCase) check(rec *recording) *Outcome {
 	o := c.checkProperties(rec)
-	if c.hasTableResults() && o.Err == nil {
+	if c.rules.tableResults && o.Err == nil {
 		rec.addTableResults()
 	}
 	return o
@@ -44,10 +44,10 @@ func (c *testCase) checkProperties(rec *recording) *Outcome {
 	o.Judging = checker.RecordedOptions(rec.history)
 	if explored := c.setup.exploredProperties(); explored != nil {
 		o.Judging.Properties = explored
-	} else if c.hasTableResults() {
+	} else if c.rules.tableResults {
 		o.Judging.Properties = furtherProperties(o.Judging.Properties)
 	}
-	o.Verdicts = withinWindow(c.scenario, o.Timeline.Check(o.Judging))
+	o.Verdicts = c.withinWindow(o.Timeline.Check(o.Judging))
 	if i := slices.IndexFunc(o.Verdicts, func(v checker.Verdict) bool { return v.Disagreement }); i >= 0 {
 		o.Err = errors.New(o.Verdicts[i].Why)
 	}

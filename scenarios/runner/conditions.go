@@ -11,11 +11,15 @@ import (
 	"github.com/picklock-dev/picklock/sim"
 )
 
-type scenarioKey struct{}
+type (
+	scenarioKey struct{}
+	rulesKey    struct{}
+)
 
 // machineContext ends with the client's machine, and carries the scenario's client settings to RedisOptions.
 func (c *client) machineContext() context.Context {
-	return declared.WithStandIn(context.WithValue(c.process.Context(), scenarioKey{}, c.run.scenario), standIn{c})
+	ctx := context.WithValue(c.process.Context(), scenarioKey{}, c.run.scenario)
+	return declared.WithStandIn(context.WithValue(ctx, rulesKey{}, &c.run.rules), standIn{c})
 }
 
 // retryBackoff replaces go-redis's random backoff, whose generator is shared by the whole process.
@@ -27,7 +31,7 @@ func applyScenario(machine context.Context, o *goredis.Options) *goredis.Options
 	if !ok {
 		return o
 	}
-	if s.Production || s.AsDeployed { // zero selects the default of the user's version of go-redis
+	if machine.Value(rulesKey{}).(*rules).clientDefaults { // zero selects the default of the user's version of go-redis
 		o.Protocol, o.MaxRetries, o.DialerRetries, o.ReadTimeout, o.WriteTimeout, o.DialTimeout = 0, 0, 0, 0, 0, 0
 		o.MinRetryBackoff, o.MaxRetryBackoff = retryBackoff, retryBackoff
 	}

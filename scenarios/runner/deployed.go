@@ -7,12 +7,10 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
-// This file has what Scenario.AsDeployed changes, apart from the settings of the client libraries.
-
 func assumeNothing(*client, bool) time.Time { return time.Time{} }
 
 // connectsItself reports whether a built-in lock gets no connection, and opens the one that its users have.
-func (c *testCase) connectsItself() bool { return c.scenario.AsDeployed && c.entry.CanConnect }
+func (c *testCase) connectsItself() bool { return c.rules.ownConnections && c.entry.CanConnect }
 
 // progress is until when the steps that the clients have begun can last by themselves.
 type progress struct{ until atomic.Int64 }

@@ -28,7 +28,8 @@ func (s *Setup) Concrete() *scenarios.Scenario {
 // keepFixedLease lifts the long lease for a lock that ignores it. Its faults would be checked against the wrong lease.
 func (c *testCase) keepFixedLease() {
 	if c.footprint.Fixed && slices.Contains(c.scenario.Conditions, plan.LongLease) {
-		c.scenario, _ = plan.Lift(plan.LongLease, c.scenario, c.setup.Plan, c.entry.Lease)
+		lifted, _ := plan.Lift(plan.LongLease, c.scenario, c.setup.Plan, c.entry.Lease)
+		c.use(lifted)
 	}
 }
 
@@ -41,7 +42,8 @@ func (c *testCase) keepAcceptedName(t *testing.T) {
 		return e.Type == history.OK && (e.F == history.Acquire || e.F == history.TryAcquire)
 	})
 	if !granted {
-		c.scenario, _ = plan.Lift(plan.UnusualName, c.scenario, c.setup.Plan, c.entry.Lease)
+		lifted, _ := plan.Lift(plan.UnusualName, c.scenario, c.setup.Plan, c.entry.Lease)
+		c.use(lifted)
 	}
 }
 

@@ -119,15 +119,14 @@ func (r *run) execute(t *testing.T) *recording {
 		chance.Seed(t, r.setup.Seed) // again for each dry run, or it would be another run
 	}
 	defer r.backend.prepare()()
-	measured := r.scenario.Timing >= scenarios.MeasuredTiming
 	config := sim.Config{
 		Seed: r.setup.Seed, Trace: r.setup.Trace, Latency: r.scenario.Latency, Preparation: preparation,
 		RuntimeTimers: r.setup.Transport == Wire, Taps: []sim.Tap{r.tap}, Contain: r.policy.contain,
 		CoalesceReads: r.scenario.Reads == scenarios.CoalescedReads, IgnoreBlocked: r.turn != nil,
-		LinuxTCP: r.scenario.AsDeployed || measured, BackOff: r.scenario.RealTiming || measured,
-		LongestPoll: max(r.scenario.Lease, time.Second), OnDial: r.followRedials, ResendJitter: r.scenario.ResendJitter,
+		LinuxTCP: r.rules.linuxTCP, BackOff: r.rules.tcpBacksOff,
+		LongestPoll: max(r.scenario.Lease, time.Second), OnDial: r.followRedials, ResendJitter: r.rules.drawsResends,
 		OnClockChange: r.readClock, SkipIdleRounds: !r.setup.AllIdleRounds,
-		StrictResends: r.scenario.Timing >= scenarios.LossTiming,
+		StrictResends: r.rules.strictResends,
 	}
 	if r.explore(&config); r.schedule != nil {
 		config.Scheduler = r.schedule
@@ -192,12 +191,12 @@ func (r *run) play(w *sim.World) {
 		return
 	}
 	done := func() bool { return r.over() || r.unfinished == 0 && w.Now() >= r.scenario.Heal }
-	if r.scenario.AsDeployed {
+	if r.rules.endsWithClients {
 		r.awaitClients(done, func() time.Duration { return max(r.bounds().Overtime, r.scenario.Grace) })
 	} else {
 		r.awaitEnd(done)
 	}
-	if r.hasTableResults() && r.scenario.Timing >= scenarios.MeasuredTiming && r.scenario.Grants == 0 {
+	if r.rules.waitsUntilStuck && r.rules.grants == 0 {
 		r.awaitClients(done, r.stuckAfter)
 	}
 	r.recording.oversleptAt = r.noteOversleep()
@@ -209,7 +208,7 @@ func (r *run) play(w *sim.World) {
 	r.endWorkload()
 	// What is still on its way when the last program has ended arrives: a write that was sent under a hold may be
 	// executed long after.
-	if r.policy.drains && (!r.scenario.AsDeployed || r.hasWritesUnderWay()) {
+	if r.policy.drains && (!r.rules.endsWithClients || r.hasWritesUnderWay()) {
 		w.RunUntil(r.scenario.Until+r.scenario.Grace, r.over)
 	}
 	r.recorder.closed = true
@@ -277,7 +276,7 @@ func (r *run) endWorkload() {
 	r.recordLeaseClocks()
 	header := &r.recorder.history.Header
 	header.Resends = r.resends()
-	if r.hasTableResults() {
+	if r.rules.tableResults {
 		header.Checks.StuckAfter = r.stuckAfter()
 	}
 	r.recorder.phase(history.WorkloadEnd)
@@ -338,9 +337,9 @@ func (c *testCase) header() history.Header {
 			Grace: c.scenario.Grace, Reentrant: g.Reentrant, Fenced: g.Fenced, Leased: g.Leased, Fair: g.Fair,
 			NotifiesLoss: g.NotifiesLoss, SessionLease: c.footprint.session, Works: c.footprint.locks.Works,
 			NoLockKey: c.policy.ownKeys && !c.footprint.known(), LongestLease: c.footprint.locks.LongestLease(c.entry.Lease),
-			AsDeployed: c.scenario.AsDeployed, Unexcused: c.scenario.Unexcused,
 		},
 	}
+	c.recordPurpose(h.Checks)
 	c.policy.describe(&h)
 	if c.footprint.calendar {
 		h.Job.Calendar = true

@@ -74,9 +74,8 @@ func (r *run) executeUpTo(t *testing.T, describe func() string) (rec *recording,
 // endsAtFlood is false for a measurement, and for a lock with accepted defects, since a run that is cut short is never
 // a pass. A saved run says for itself whether it was.
 func (c *testCase) endsAtFlood() bool {
-	isMeasurement := c.scenario.Grants > 0 || c.scenario.AsDeployed || c.scenario.Unexcused
 	mayBeAccepted := len(c.entry.Known) > 0 && !c.setup.FixedPlan
-	return c.policy.contain && !isMeasurement && !mayBeAccepted && !c.setup.WholeFlood
+	return c.policy.contain && c.rules.endsAtFlood && !mayBeAccepted && !c.setup.WholeFlood
 }
 
 // exceeds returns a function that describes the workload once it has used a part of the limit on events.

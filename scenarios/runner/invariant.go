@@ -105,9 +105,12 @@ func (x *keyExperiment) tryInvariant() string {
 	if r == nil {
 		return ""
 	}
-	if r.scenario, x.err = plan.Sequence(x.scenario, x.entry); x.err != nil {
+	scenario, err := plan.Sequence(x.scenario, x.entry)
+	if err != nil {
+		x.err = err
 		return ""
 	}
+	r.use(scenario)
 	r.policy.asserts = true
 	for _, e := range x.execute(r).Events {
 		if e.F != history.Asserted || e.Error == "" {

@@ -45,9 +45,13 @@ func (x *keyExperiment) newRun(s lockkeys.Setting) *run {
 		c.setup.Seed, c.clockOffset = 2, otherDate
 	}
 	holder, rival := castOf(s)
-	if c.scenario, x.err = plan.KeyExperiment(x.scenario, x.entry, s.Call, holder, rival, s.Later); x.err == nil {
-		x.err = c.complete(x.t)
+	scenario, err := plan.KeyExperiment(x.scenario, x.entry, s.Call, holder, rival, s.Later)
+	if err != nil {
+		x.err = err
+		return nil
 	}
+	c.use(scenario)
+	x.err = c.complete(x.t)
 	if x.err != nil {
 		return nil
 	}

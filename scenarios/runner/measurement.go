@@ -7,14 +7,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/internal/trial/verdict"
-	"github.com/picklock-dev/picklock/scenarios"
 )
-
-// helpsHolders reports whether a holder learns of a loss sooner than it would in production, as it does in a gate.
-func helpsHolders(s *scenarios.Scenario) bool { return !s.Unexcused && !s.AsDeployed }
-
-// hasTableResults reports whether the run takes the five results of the table from package anomaly.
-func (c *testCase) hasTableResults() bool { return c.scenario.HasTableResults(c.entry.Guarantees) }
 
 // furtherProperties are those that a measurement asks of the gate's checker. Mutual exclusion is among them only
 // because bug patterns are found from its violations.
@@ -44,8 +37,7 @@ func (rec *recording) addTableResults() {
 // stuckAfter is for how long a client must wait in vain to be stuck. The table allows for the longest timeouts of the
 // client libraries. Clients with shorter ones need only the bound of a gate, which keeps a stuck run cheap.
 func (r *run) stuckAfter() time.Duration {
-	s, deployed := r.scenario, *r.scenario
-	deployed.AsDeployed = true
+	s := r.scenario
 	allowances := r.bounds().Liveness - s.Grace
-	return min(max(s.Grace, s.RecoveryBound())+allowances, max(s.Grace, deployed.RecoveryBound()))
+	return min(max(s.Grace, s.RecoveryBound())+allowances, max(s.Grace, tableRecoveryBound(s)))
 }

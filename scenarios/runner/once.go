@@ -17,9 +17,12 @@ func (x *keyExperiment) onlyCall() plan.WorkingCall {
 	if r == nil {
 		return nil
 	}
-	if r.scenario, x.err = plan.SecondCall(x.scenario, x.entry); x.err != nil {
+	scenario, err := plan.SecondCall(x.scenario, x.entry)
+	if err != nil {
+		x.err = err
 		return nil
 	}
+	r.use(scenario)
 	first, second := entryOf(r, plan.Actor), entryOf(r, plan.Rival)
 	r.steps = &stepLog{}
 	r.enough = func() bool { return r.steps.full() || second() != nil }

@@ -79,7 +79,7 @@ func (r *run) awaitOpenCalls() {
 }
 
 func (r *run) openCalls() (open []openCall) {
-	if r.policy.mustReturn == nil || r.scenario.Grants > 0 || r.hasTableResults() {
+	if r.policy.mustReturn == nil || !r.rules.awaitsOpenCalls {
 		return nil
 	}
 	for _, c := range r.clients {

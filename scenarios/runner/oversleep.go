@@ -111,7 +111,7 @@ func (r *run) beginOversleep() {
 // mayOversleep leaves out the scenarios that measure a lock, which need all attempts.
 func (c *testCase) mayOversleep() bool {
 	s, o := c.scenario, c.setup.Oversleep
-	return o.After > 0 && c.policy.opaque && s.Grants == 0 && (s.Server == scenarios.RedisMachine || o.Anywhere)
+	return o.After > 0 && c.policy.opaque && c.rules.oversleeps && (s.Server == scenarios.RedisMachine || o.Anywhere)
 }
 
 // timesLock reports whether a scenario is written for a warning about a lock's timing. Its waiters oversleep only
@@ -139,7 +139,7 @@ func (r *run) oversleep(o Oversleep, oneWaiter bool) {
 	}
 	r.world.SetOversleep(&sim.Oversleep{
 		After: o.After, OneWaiter: oneWaiter, Step: step, MayBeLate: r.mayBeLate, Expiry: r.backend.nextExpiry,
-		OncePerChange: o.Brief, LongestStep: longestStep, MachineTimers: s.AsDeployed && !r.entry.Library,
+		OncePerChange: o.Brief, LongestStep: longestStep, MachineTimers: r.rules.oversleepsTimers && !r.entry.Library,
 		ThroughAttempts: s.Server == scenarios.ZooKeeperMachine, // released seeds on Redis keep their traces
 	})
 }

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/scenarios"
 )
 
 // mostBounds limits how long a run waits for a bound to pass under packet loss, in multiples of that bound. Waiters
@@ -27,7 +26,7 @@ func (r *run) resends() (all history.Resends) {
 
 // due is when a liveness bound that begins at a time is over, as far as the run has got.
 func (r *run) due(from, bound time.Duration) time.Duration {
-	if r.scenario.Timing < scenarios.MeasuredTiming { // saved runs keep their length
+	if !r.rules.lossExtendsBounds {
 		return from + bound
 	}
 	return min(r.resends().Due(from, bound), from+mostBounds*bound)

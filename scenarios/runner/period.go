@@ -18,10 +18,12 @@ func (x *keyExperiment) followsCalendar() bool {
 	if r == nil {
 		return false
 	}
-	r.scenario, x.err = plan.AroundMidnight(x.scenario, x.entry)
-	if x.err != nil {
+	scenario, err := plan.AroundMidnight(x.scenario, x.entry)
+	if err != nil {
+		x.err = err
 		return false
 	}
+	r.use(scenario)
 	first, before, after := entryOf(r, plan.Holder), entryOf(r, plan.Rival), entryOf(r, plan.Actor)
 	r.steps = &stepLog{}
 	r.enough = func() bool { return r.steps.full() || r.world.Now() > r.scenario.Until }

@@ -73,13 +73,13 @@ const (
 	afterRelease             // renewals may be tied to it
 )
 
-func policyFor(entry *impl.Entry, scenario *scenarios.Scenario) policy {
+func policyFor(entry *impl.Entry, scenario *scenarios.Scenario, rules rules) policy {
 	s := subject.Declared(entry.Guarantees)
 	p := subject.Table[func(*impl.Entry) policy]{Lock: forLock, Job: forJob, Loop: forLoop}.For(s)(entry)
 	if !scenario.IsBlackBox(*entry) {
 		p.decodeRecords(entry)
 	}
-	if !helpsHolders(scenario) {
+	if !rules.assumesDeadlines {
 		p.assume = assumeNothing
 	}
 	if p.subject = s; p.store == nil {

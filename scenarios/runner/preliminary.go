@@ -123,10 +123,12 @@ func (c *testCase) preliminaryRun(of footprintKey, e *experiment, lease time.Dur
 	if e.otherHolder {
 		setup.Seed++ // for other tokens too
 	}
-	return newRun(&testCase{
-		setup: setup, scenario: s, entry: c.entry, policy: c.policy, eventLimit: defaultEventLimit,
+	own := &testCase{
+		setup: setup, entry: c.entry, policy: c.policy, eventLimit: defaultEventLimit,
 		expectation: scenarios.Expectation{Knobs: c.expectation.Knobs},
-	})
+	}
+	own.use(s)
+	return newRun(own)
 }
 
 // occupy has every client hold once, since what is made once is no part of a hold. Then all but the rival acquire. It

@@ -23,7 +23,7 @@ type recovery struct {
 // checkRecovery follows the workload. Its calls are recorded only when the run is repeated because they have failed.
 func (r *run) checkRecovery() {
 	broken := func() bool { return r.over() || r.world.Failed() != nil }
-	if broken() || r.scenario.Grants > 0 {
+	if broken() || !r.rules.probes {
 		return
 	}
 	result := &r.recording.recovery

@@ -205,7 +205,7 @@ func (l redisLinks) open(ctx context.Context) {
 // redis makes a client's way to one Redis machine, over either transport. Nothing is sent before open is called.
 func (c *client) redis(machine string, dial dialFunc) (server impl.Redis, open func(context.Context)) {
 	retries := c.run.scenario.Retries
-	if retries == 0 && (c.run.scenario.Production || c.run.scenario.AsDeployed) {
+	if retries == 0 && c.run.rules.clientDefaults {
 		retries = 3 // as go-redis
 	}
 	if c.run.setup.Transport == Direct {

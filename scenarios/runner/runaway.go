@@ -61,7 +61,7 @@ func (r *run) stopRunaway() {
 	if w.allSteps == r.stepBudget {
 		r.fail(errCostlyRerun)
 	}
-	if w.steps < max(w.nextCensus, r.eventLimit/firstCensusPart) || !r.policy.contain || r.scenario.Grants > 0 {
+	if w.steps < max(w.nextCensus, r.eventLimit/firstCensusPart) || !r.policy.contain || !r.rules.limitsSteps {
 		return
 	}
 	before, limit := w.piles, r.stepLimit()

@@ -48,7 +48,7 @@ func (c *testCase) oversleepToConfirm(rec *recording) Oversleep {
 	o, used := rec.outcome, c.setup.Oversleep
 	switch {
 	case o.Oversleep.After == 0 || used == used.Sparing():
-	case c.scenario.AsDeployed && o.violates(checker.MutualExclusion): // the table's counterexample must keep its overlap
+	case c.rules.keepsOverlaps && o.violates(checker.MutualExclusion): // the table's counterexample must keep its overlap
 	case o.violates(checker.Errors) || o.violates(checker.Order):
 		return used.Sparing()
 	case rec.oversleptAt >= c.scenario.Heal && o.violates(checker.Liveness):

@@ -22,7 +22,7 @@ type window struct {
 // closed reports whether a run has made its grants. It also ends one whose lock is stuck, and one that nears the event
 // limit, which bounds the cost of a saturated server.
 func (w *window) closed(r *run) bool {
-	if r.scenario.Grants == 0 {
+	if r.rules.grants == 0 {
 		return false
 	}
 	events := r.recorder.history.Events
@@ -33,7 +33,7 @@ func (w *window) closed(r *run) bool {
 	}
 	if w.stall == 0 {
 		w.stall = 2*r.scenario.Grace + longestRound(r.scenario)
-		if r.hasTableResults() && r.scenario.Timing >= scenarios.MeasuredTiming {
+		if r.rules.waitsUntilStuck {
 			w.stall = max(w.stall, r.stuckAfter()+longestRound(r.scenario))
 		}
 	}
@@ -41,7 +41,7 @@ func (w *window) closed(r *run) bool {
 		w.stalled = r.due(w.latest, w.stall)
 	}
 	switch outcome := r.recording.outcome; {
-	case w.grants >= r.scenario.Grants*len(r.scenario.Programs):
+	case w.grants >= r.rules.grants*len(r.scenario.Programs):
 	case r.world.Now() > w.stalled:
 		outcome.Cut = measure.CutByStall
 	case len(events)+len(r.recorder.requests) > r.eventLimit/5*4:
@@ -68,8 +68,8 @@ func longestRound(s *scenarios.Scenario) (longest time.Duration) {
 
 // withinWindow drops the verdicts that a run stopped in full flow cannot give. Its clients never let up, so an unfair
 // lock must starve some, and the last calls have no time to end. A lock that is stuck is still reported.
-func withinWindow(s *scenarios.Scenario, verdicts []checker.Verdict) []checker.Verdict {
-	if s.Grants == 0 {
+func (c *testCase) withinWindow(verdicts []checker.Verdict) []checker.Verdict {
+	if c.rules.grants == 0 {
 		return verdicts
 	}
 	for i, v := range verdicts {

@@ -65,7 +65,7 @@ func (r *run) playUnchecked() {
 		return (f.Kind == faults.Restart || f.Kind == faults.Down) && !r.isServer(string(f.Node))
 	})
 	done := func() bool { return r.over() || r.unfinished == 0 && (!revives || r.world.Now() >= s.Heal) }
-	if s.AsDeployed {
+	if r.rules.endsWithClients {
 		r.awaitClients(done, func() time.Duration { return s.Grace })
 	} else {
 		r.awaitEnd(done)

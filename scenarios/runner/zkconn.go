@@ -77,7 +77,7 @@ func (l *zooKeeperLink) dial() error {
 	conn, events, err := zk.Connect([]string{scenarios.ZooKeeperMachine}, c.run.scenario.Lease,
 		zk.WithDialer(func(network, address string, timeout time.Duration) (net.Conn, error) {
 			ctx := p.Context()
-			if provider.Len() > 1 || c.run.scenario.AsDeployed { // who has but one server waits for it
+			if provider.Len() > 1 || c.run.rules.limitsDials { // who has but one server waits for it
 				limited, cancel := impl.WithTimeout(ctx, p.Clock(), timeout)
 				defer cancel()
 				if ctx = limited; ctx.Err() != nil {
@@ -127,7 +127,7 @@ func (c *client) hosts() zk.HostProvider {
 			c.settle(librarySettles)
 		}
 	}
-	return &hosts{names: c.shuffledEnsemble(), next: -1, last: -1, settle: settle, eager: helpsHolders(c.run.scenario)}
+	return &hosts{names: c.shuffledEnsemble(), next: -1, last: -1, settle: settle, eager: c.run.rules.reconnectsEagerly}
 }
 
 func (c *client) shuffledEnsemble() []string {

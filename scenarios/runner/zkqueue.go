@@ -17,6 +17,8 @@ import (
 // queue follows the nodes of a lock on ZooKeeper and records whose turn it is, as the server has it: the owner of the
 // node that was created first.
 type queue struct {
+	recordsSessions bool
+
 	recorder *recorder
 	latest   func() *zookeeper.Machine
 	lock     string
@@ -180,7 +182,7 @@ func (q *queue) request(e zookeeper.Executed, op string, owner *client) {
 	if e.Err != zookeeper.OK {
 		event.Error = e.Err.String()
 	}
-	if checks := q.recorder.history.Header.Checks; checks != nil && (checks.AsDeployed || checks.Unexcused) {
+	if q.recordsSessions {
 		event.Session = e.Session
 	}
 	if owner == nil {

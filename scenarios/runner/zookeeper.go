@@ -46,7 +46,7 @@ func (z *zooKeeper) build() {
 	r := z.run
 	z.queue = &queue{
 		recorder: r.recorder, latest: z.latest, lock: r.scenario.Lock, mutex: r.isMutex(),
-		owners: map[uint64]*client{}, sessions: map[int64]*client{},
+		owners: map[uint64]*client{}, sessions: map[int64]*client{}, recordsSessions: r.rules.recordsSessions,
 	}
 	if r.policy.ownKeys {
 		z.queue.application = watchNodes(z)
@@ -58,25 +58,23 @@ func (z *zooKeeper) build() {
 		z.ensemble = zookeeper.NewEnsemble(z.machines...)
 		syncLimit := cmp.Or(r.scenario.SyncLimit, int(z.syncTimeout()/max(z.tick(), time.Millisecond)))
 		z.ensemble.SetSyncLimit(cmp.Or(syncLimit, zookeeper.DefaultSyncLimit))
-		if syncLimit != 0 || r.scenario.AsDeployed {
+		if syncLimit != 0 || r.rules.renewsByPingOnly {
 			z.ensemble.RenewByPingOnly()
 		}
 		z.allowHandshake()
-	} else if r.scenario.AsDeployed && !r.scenario.RealTiming && !z.isMeasured() {
+	} else if r.rules.expiresFirst {
 		z.machine.ExpireFirst()
 	}
-	if r.scenario.RealTiming || z.isMeasured() {
+	if r.rules.racesOnResume {
 		for _, machine := range z.machines {
 			machine.RaceOnResume(r.setup.Seed)
 		}
 	}
 }
 
-func (z *zooKeeper) isMeasured() bool { return z.run.scenario.Timing >= scenarios.MeasuredTiming }
-
 func (z *zooKeeper) syncTimeout() time.Duration {
 	s := z.run.scenario
-	if z.isMeasured() && s.SyncLimit == 0 {
+	if z.run.rules.usualSyncTimeout && s.SyncLimit == 0 {
 		return cmp.Or(s.SyncTimeout, usualSyncTicks*zookeeper.DefaultTick)
 	}
 	return s.SyncTimeout
@@ -84,7 +82,7 @@ func (z *zooKeeper) syncTimeout() time.Duration {
 
 // phase is the same on all machines of an ensemble, since only the leader expires sessions.
 func (z *zooKeeper) phase() time.Duration {
-	if !z.isMeasured() {
+	if !z.run.rules.drawsTickPhase {
 		return 0
 	}
 	return sim.NewStream(z.run.setup.Seed, "zookeeper/phase").Duration(sim.Range{Max: z.tick()}).Truncate(time.Millisecond)

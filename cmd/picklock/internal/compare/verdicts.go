@@ -146,8 +146,7 @@ type Overlap struct {
 
 // OverlapIn returns nil unless the history is that of a run of the table or of a sweep, and has an overlap.
 func OverlapIn(h *history.History) *Overlap {
-	checks := h.Header.Checks
-	if checks == nil || !checks.AsDeployed && !checks.Unexcused || h.Header.Function() != "" {
+	if h.Header.HelpsHolders() || h.Header.Function() != "" {
 		return nil
 	}
 	v := verdictsOf(new(anomaly.Check(h)))
