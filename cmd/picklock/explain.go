@@ -11,6 +11,8 @@ import (
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/fixes"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/terms"
 	"github.com/picklock-dev/picklock/internal/base/near"
 	"github.com/picklock-dev/picklock/internal/base/table"
 	"github.com/picklock-dev/picklock/internal/base/visible"
@@ -26,14 +28,18 @@ func newExplain() *cobra.Command {
 		Long: `Explain prints the reason for a defect or a warning, and the variants of its
 fix, with when each applies. Common defects come with a broken and a repaired
 example. The end of a name is enough if only one name has it. Without a NAME,
-it lists them all.`,
+it lists them all.
+
+A NAME can also be a term of the output, such as excused, a property, a
+scenario or a condition. "picklock explain terms" lists the terms.`,
 		Example: `  picklock explain overlap/deleted/release
-  picklock explain no-ttl hung-call`,
+  picklock explain no-ttl hung-call
+  picklock explain excused`,
 		RunE: explain,
 	}
 }
 
-func explain(cmd *cobra.Command, args []string) (err error) {
+func explain(cmd *cobra.Command, args []string) error {
 	all := slices.Sorted(slices.Values(cause.Names()))
 	for _, warning := range scenarios.Warnings() {
 		all = append(all, string(warning))
@@ -41,18 +47,76 @@ func explain(cmd *cobra.Command, args []string) (err error) {
 	if len(args) == 0 {
 		fmt.Fprintln(cmd.OutOrStdout(), strings.Join(all, "\n"))
 	}
-	for i := range args {
-		if args[i], err = completeName(args[i], all); err != nil {
+	glossary := allTerms()
+	if phrase := strings.Join(args, " "); len(meanings(glossary, phrase)) > 0 {
+		args = []string{phrase}
+	}
+	var pages []string
+	for _, word := range args {
+		var page strings.Builder
+		name, err := completeName(word, all)
+		if err == nil {
+			writeExplanation(&page, name)
+		}
+		writeMeanings(&page, word, meanings(glossary, word))
+		isEnding := slices.ContainsFunc(all, endsIn(word))
+		if page.Len() == 0 && !isEnding {
+			writeMeanings(&page, word, meanings(scenarioTerms(), word))
+		} else if page.Len() > 0 && isEnding && err != nil {
+			table.Wrap(&page, "Also: ", "      ", err.Error())
+		}
+		if page.Len() == 0 {
 			return err
 		}
+		pages = append(pages, page.String())
 	}
-	for i, name := range args {
-		if i > 0 {
-			fmt.Fprintln(cmd.OutOrStdout())
-		}
-		writeExplanation(cmd.OutOrStdout(), name)
-	}
+	fmt.Fprint(cmd.OutOrStdout(), strings.Join(pages, "\n"))
 	return nil
+}
+
+// allTerms adds a term that lists the others.
+func allTerms() []terms.Term {
+	all := terms.All()
+	var names []string
+	for _, t := range all {
+		names = append(names, t.Names[0])
+	}
+	slices.Sort(names)
+	return append(all, terms.Term{Names: []string{"terms"}, Meaning: strings.Join(slices.Compact(names), ", ") + "."})
+}
+
+// scenarioTerms is slow, since it reads every scenario.
+func scenarioTerms() (all []terms.Term) {
+	for _, s := range slices.Concat(scenarios.Library(), source.WholeSuite(), functionSuites()) {
+		all = append(all, terms.Term{Names: []string{s.Name}, Meaning: "A scenario. " + s.About})
+	}
+	return all
+}
+
+func meanings(glossary []terms.Term, word string) (all []string) {
+	for _, t := range glossary {
+		if t.Is(strings.ToLower(strings.TrimSpace(word))) && !slices.Contains(all, t.Meaning) {
+			all = append(all, t.Meaning)
+		}
+	}
+	return all
+}
+
+func writeMeanings(page *strings.Builder, word string, meanings []string) {
+	if len(meanings) == 0 {
+		return
+	}
+	if page.Len() > 0 {
+		fmt.Fprintln(page)
+	}
+	fmt.Fprintf(page, "%s\n\n", visible.Line(word))
+	for _, meaning := range meanings {
+		table.Wrap(page, "Term: ", "      ", meaning)
+	}
+}
+
+func endsIn(word string) func(name string) bool {
+	return func(name string) bool { return strings.HasSuffix(name, "/"+strings.ToLower(strings.TrimSpace(word))) }
 }
 
 func completeName(word string, all []string) (string, error) {
@@ -60,11 +124,11 @@ func completeName(word string, all []string) (string, error) {
 	if slices.Contains(all, name) || cause.Known(name) {
 		return name, nil
 	}
-	ending := slices.DeleteFunc(slices.Clone(all), func(full string) bool { return !strings.HasSuffix(full, "/"+name) })
+	ending := slices.DeleteFunc(slices.Clone(all), func(full string) bool { return !endsIn(word)(full) })
 	switch len(ending) {
 	case 0:
 		return "", cli.Usage("no defect or warning is named %q; %s", word,
-			cmp.Or(near.Meant(name, all), "copy the name from the list of defects"))
+			cmp.Or(near.Meant(name, all), `copy the name from the output, or see "picklock explain terms"`))
 	case 1:
 		return ending[0], nil
 	}

@@ -32,7 +32,7 @@ type Defect struct {
 	Part int `json:"part,omitempty"`
 	// Identity tells it from other defects of its name, and stays the same when one of them is fixed. It can be empty.
 	Identity string `json:"identity,omitempty"`
-	// Under and UnderPart identify the defect of the same lock whose fix also removes this one.
+	// Under and UnderPart identify the defect of the same lock whose fix should also remove this one.
 	Under     string `json:"under,omitempty"`
 	UnderPart int    `json:"under_part,omitempty"`
 	// Note says what has changed about an accepted defect without failing the lock.
@@ -72,8 +72,9 @@ func (x placed) advice() (text string) {
 		text = "\nLevel " + visible.Line(d.rating())
 	}
 	if d.Under != "" {
-		return text + "\nIt follows from " + visible.Line(d.Under) + "; fix that first."
-	} else if d.Fix != "" {
+		text += "\nIt can follow from " + visible.Line(d.Under) + "; fix that first."
+	}
+	if d.Fix != "" {
 		return text + "\nFix: " + visible.Line(d.Fix)
 	}
 	return text

@@ -379,9 +379,9 @@ func (m *pageMaker) eventWords(h int) (spacetime.Kind, string) {
 	case history.Lost:
 		label = "notified: " + e.Key + " lost"
 	case history.Lead:
-		label = "leads"
+		label = "works until a loss signal"
 	case history.StepDown:
-		label = "steps down"
+		label = "ends that work"
 	case history.Renew:
 		label = "lease renewed"
 	case history.Access:

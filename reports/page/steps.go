@@ -16,6 +16,10 @@ func (m *pageMaker) addStory(s *story.Story) {
 		Headline: s.Headline, Mechanism: s.Mechanism, Omitted: s.Omitted, Conclusion: s.Conclusion, Text: s.String(),
 		Steps: []spacetime.Step{}, Source: snippet(s.Source),
 	}
+	out.Flaw = s.Flaw
+	for _, fact := range s.Facts {
+		out.Facts = append(out.Facts, fact.Text)
+	}
 	for _, section := range s.Sections {
 		out.Sections = append(out.Sections, spacetime.Fact{section.Title, strings.Join(section.Lines, "\n")})
 	}

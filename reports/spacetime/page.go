@@ -49,6 +49,9 @@ type Story struct {
 	Omitted    int    `json:"omitted"`
 	Text       string `json:"text"` // the whole story, to copy
 	Steps      []Step `json:"steps"`
+	// Flaw and Facts are the parts of Conclusion, if it has any.
+	Flaw  string   `json:"flaw,omitempty"`
+	Facts []string `json:"facts,omitempty"`
 	// Messages are the Send events of the steps' requests and replies. They are drawn when the page opens.
 	Messages []int `json:"messages,omitempty"`
 	// Source is the line to fix, if it is known.

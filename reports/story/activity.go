@@ -9,7 +9,7 @@ func (w wording) ofActivity() string {
 		if w.Request.IsHandshake() {
 			return w.say("%s still had a connection open at %s whose handshake was unanswered", w.Member, w.To)
 		}
-		return w.say("%s still had the connection of that request open at %s", w.Member, w.To)
+		return w.say("the connection of %s was still open at %s", w.request(w.Request), w.To)
 	case cause.Disconnected:
 		text := w.say("%s lost a connection at %s, and none had worked again by %s", w.Member, w.From, w.To)
 		if w.Request != nil {

@@ -13,32 +13,6 @@ import (
 	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 
-// word is the headline of a cause, if it has a flaw, and then its clauses. It is "" if the violation says it all.
-func (d *dataLog) word(c cause.Cause) string {
-	var clauses, preemptions []string
-	aborted := slices.ContainsFunc(c.Clauses, func(x cause.Clause) bool { return x.Fact == cause.Aborted })
-	for _, clause := range c.Clauses {
-		if clause.Fact == cause.Preempted {
-			preemptions = append(preemptions, wording{d, clause}.text())
-		} else if !aborted {
-			clauses = append(clauses, wording{d, clause}.text())
-		}
-	}
-	for _, clause := range c.FlawClauses {
-		if text := (wording{d, clause}).text(); !slices.Contains(clauses, text) {
-			clauses = append(clauses, text)
-		}
-	}
-	clauses = append(clauses, preemptions...)
-	if n := len(c.Clauses); n > 0 && c.Clauses[n-1].Fact == cause.Preempted {
-		clauses = append(clauses, "without preemption the run passes")
-	}
-	if c.Flaw == nil || aborted {
-		return strings.Join(clauses, "; ")
-	}
-	return c.Headline() + ": " + strings.Join(clauses, "; ")
-}
-
 // wording puts a clause into words. It uses the clause's fields, and infers nothing.
 type wording struct {
 	*dataLog
@@ -160,7 +134,7 @@ func (w wording) ofData() string {
 	case cause.Lapsed:
 		return w.say("the lease that %s had stored ended at %s", w.Clause.Event.Node, w.To)
 	case cause.OldTimestamp:
-		return w.say("%s had stored that timestamp at %s, and had first sent it at %s", e, e.Time, w.Other.Sent)
+		return w.say("%s had stored its timestamp at %s, and had first sent it at %s", e, e.Time, w.Other.Sent)
 	case cause.ExpiredAtOnce:
 		return w.request(e) + " set an expiry that had already passed"
 	case cause.SessionExpired:
@@ -171,7 +145,8 @@ func (w wording) ofData() string {
 	case cause.Vanished:
 		return w.say("%s was gone by %s%s, although no client had deleted it", v, e.Time, w.elsewhere())
 	case cause.NotReplicated:
-		return w.say("%s had never had that value when %s wrote the key there at %s", w.Other.Server, w.Other, w.Other.Time)
+		return w.say("%s had never had the holder's value when %s wrote the key there at %s", w.Other.Server, w.Other,
+			w.Other.Time)
 	case cause.Present:
 		return w.say("%s, which %s had written, still existed at %s", w.item(), w.Other, w.To)
 	case cause.Gone:
@@ -263,7 +238,7 @@ func (w wording) ofCalls() string {
 		}
 		return w.say("%s's deadline was %s", w.thread(), e.Deadline)
 	case cause.Waited:
-		return w.say("it had been called at %s", w.From)
+		return w.say("%s had been called at %s", w.call(), w.From)
 	case cause.WaitsAt:
 		if e == nil {
 			return w.say("a background goroutine of the lock was waiting at %s", Source(w.Clause.Source))
@@ -311,7 +286,7 @@ func (w wording) ofRequests() string {
 	case cause.Read, cause.LostRace:
 		return w.say("before that, %s had got %s", w.request(e), w.value(e.Reply))
 	case cause.Delayed:
-		return w.say("that request was issued at %s, and its sender went on only at %s", e.Sent, w.To)
+		return w.say("%s was issued at %s, and its sender went on only at %s", e, e.Sent, w.To)
 	case cause.Silent:
 		if e == nil {
 			return w.say("%s sent no request %s", w.Clause.Event, quantity.Span(w.From, w.To))
@@ -334,7 +309,7 @@ func (w wording) ofRequests() string {
 	case cause.Repeated:
 		return w.say("%s sent %d requests %s", e, w.Count, quantity.Span(w.From, w.To))
 	case cause.RetriedLate:
-		return w.say("after that, %s repeated the refused attempt of that call, and wrote %s at %s", e, w.Value, e.Time)
+		return w.say("%s repeated a refused attempt after its call, and wrote %s at %s", e, w.Value, e.Time)
 	case cause.Withdrew:
 		return w.say("waiters removed their own write %d times, first %s at %s", w.Count, e, e.Time)
 	case cause.Wanted:
@@ -343,8 +318,11 @@ func (w wording) ofRequests() string {
 	return ""
 }
 
-// reply says what a request had got by the clause's time.
+// reply says what a request had got by the clause's time, or by the end of the run if it was sent after that time.
 func (w wording) reply(e *ledger.Entry) string {
+	if e.Sent > w.To {
+		w.To = max(w.t.c.Events[len(w.t.c.Events)-1].Time, e.Sent, e.Arrived, e.Reset)
+	}
 	switch {
 	case e.Answered(w.To) && e.Error != "":
 		return "got the error " + w.value(clip(e.Reply, 100))

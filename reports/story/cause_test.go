@@ -57,7 +57,7 @@ func TestCauses(t *testing.T) {
 			if line := sourceLine(t, s.Source); !slices.Contains(strings.Fields(line), test.bug) {
 				t.Errorf("%s is blamed: %s", s.Source, line)
 			}
-			text := strings.ReplaceAll(s.String(), filepath.Dir(s.Source.File), ".")
+			text := strings.ReplaceAll(s.Wrapped(0), filepath.Dir(s.Source.File), ".")
 			sample.Golden(t, filepath.Join("causes", test.bug+".txt"), []byte(text))
 		})
 	}

@@ -165,7 +165,7 @@ func (w wording) ofFunction() string {
 	case cause.OnlyRead:
 		return w.say("%s only read%s after %s and before %s", w.thread(), at, w.From, w.To)
 	case cause.LeftAlone:
-		return w.say("%s sent no further request for that key before %s", w.thread(), w.To)
+		return w.say("%s sent no further request for %s before %s", w.thread(), w.Value, w.To)
 	case cause.Renewed, cause.Refreshed:
 		return w.say("%s renewed %s for %s at %s", w.Request, w.Value, w.Value.Value.TTL, w.Request.Time)
 	case cause.DidDuty, cause.LateDuty:

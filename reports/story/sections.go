@@ -21,6 +21,7 @@ func (t *teller) sections(steps []ranked) (sections []Section) {
 		if chronicle.Shrunk(h) {
 			title = "conditions that shrinking could not remove"
 		}
+		title += " (see picklock explain NAME)"
 		sections = append(sections, Section{title, []string{strings.Join(h.Conditions, ", ")}})
 	}
 	if t.data != nil {

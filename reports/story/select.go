@@ -35,6 +35,7 @@ type ranked struct {
 	entries, repeated []*ledger.Entry
 	found             []*ledger.Version // the data that its entries found
 	role              role
+	returned          int64    // the event of a return that its notes show; 0 = none
 	call              int      // the call that it is part of, unless its role is other
 	label             string   // in front of the text: the method that sent a request
 	notes             []string // behind the text
@@ -142,6 +143,7 @@ func joinCalls(steps []ranked) []ranked {
 			case before.role == request && s.role == response && turned <= k && s.Clock == "" &&
 				(before.caller == nil || s.rank > important || s.turning): // another goroutine's request need not explain it
 				before.notes, before.Acquired = append(before.notes, s.Text), s.Acquired
+				before.returned = s.Event
 				before.absorb(s)
 			}
 		}

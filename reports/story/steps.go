@@ -79,9 +79,9 @@ func (t *teller) clientStep(i int, s *ranked) {
 			s.Text, s.rank = "is notified that it has lost "+t.c.Key, important
 		}
 	case history.Lead:
-		s.Text = "starts to lead"
+		s.Text = "begins work that ignores deadlines and stops at a loss signal"
 	case history.StepDown:
-		s.Text = "steps down"
+		s.Text = "ends that work"
 	case history.Renew:
 		if s.Text = "renews its hold"; e.Deadline != 0 {
 			s.Text = "its hold is now " + validity(e)

@@ -33,6 +33,10 @@ type Story struct {
 	Steps      []Step
 	Omitted    int    // how many steps that matter less were left out
 	Conclusion string // the cause; empty unless the run shows it
+	// Flaw and Facts are the parts of Conclusion: its headline, if it has one, and what was recorded. Both are empty
+	// if it has no parts.
+	Flaw  string
+	Facts []Fact
 	// Source is the line of the lock to look at first; zero if none is known.
 	Source Source
 	// Sections follow the steps verbatim: the data on the servers, call stacks, the lock's output.
@@ -107,6 +111,7 @@ func Explain(
 	}
 	t := newTeller(tl, violation, trusted)
 	var c cause.Cause
+	var clauses []cause.Clause
 	story := Story{Headline: headline(tl.History, violation), Violation: violation}
 	if log != nil && len(tl.Events) > 0 {
 		t.data = newDataLog(t, log)
@@ -114,14 +119,11 @@ func Explain(
 		known := len(c.Clauses)
 		c = t.data.withAccesses(c)
 		t.data.focus(c)
-		story.Conclusion, story.Source = t.data.word(c), Source(c.Source)
+		story.Source = Source(c.Source)
+		story.Flaw, clauses = partsOf(c)
 		if len(c.Clauses) > known {
-			story.Conclusion = "see the last reads and writes: " + story.Conclusion
+			story.Flaw = "see the last reads and writes"
 		}
-	}
-	if trusted != nil && trusted.Text != violation.Text &&
-		(c.Kind == nil || trusted.Mechanism != mechanism.ForeignDelete) {
-		story.Conclusion = t.data.short(inSeconds(trusted.Text))
 	}
 	if trusted != nil || finding != nil && c.Shows(finding.Mechanism.Ref) {
 		story.Mechanism = fmt.Sprintf("%s (%s): %s", finding.Mechanism.Name, finding.Mechanism.Ref, finding.Mechanism.About)
@@ -138,6 +140,12 @@ func Explain(
 		kept[i].Number = i + 1
 		story.Steps = append(story.Steps, kept[i].finished())
 	}
+	story.Facts = t.data.facts(clauses, kept)
+	story.Conclusion = story.joinedCause()
+	if trusted != nil && trusted.Text != violation.Text &&
+		(c.Kind == nil || trusted.Mechanism != mechanism.ForeignDelete) {
+		story.Conclusion, story.Flaw, story.Facts = t.data.short(inSeconds(trusted.Text)), "", nil
+	}
 	story.Sections = t.sections(kept)
 	story.Source = cmp.Or(t.abortSource(), story.Source, lastSource(kept))
 	return story.visible()
@@ -145,7 +153,10 @@ func Explain(
 
 // visible renders what others have named, such as locks and scenarios, so that it does nothing where a story is shown.
 func (s Story) visible() Story {
-	texts := []*string{&s.Title, &s.Headline, &s.Mechanism, &s.Conclusion}
+	texts := []*string{&s.Title, &s.Headline, &s.Mechanism, &s.Conclusion, &s.Flaw}
+	for i := range s.Facts {
+		texts = append(texts, &s.Facts[i].Text)
+	}
 	for i := range s.Steps {
 		step := &s.Steps[i]
 		texts = append(texts, &step.Who, &step.Clock, &step.Text, &step.Command, &step.Reply, &step.Detail, &step.Notes)

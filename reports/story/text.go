@@ -24,11 +24,16 @@ type page struct {
 	narrow bool // nothing may be wider
 }
 
-// String renders the story as plain text that ends with a newline.
-func (s Story) String() string { return s.Wrapped(0) }
+// String renders the story as plain text that ends with a newline. Its cause has all facts.
+func (s Story) String() string { return s.text(0, s.Flaw, s.Facts) }
 
-// Wrapped is String for a terminal with so many columns; 0 = it is not for one.
+// Wrapped is String with a short cause, for a terminal with so many columns; 0 = the width is not known.
 func (s Story) Wrapped(columns int) string {
+	headline, facts := s.shortCause()
+	return s.text(columns, headline, facts)
+}
+
+func (s Story) text(columns int, flaw string, facts []Fact) string {
 	b := page{width: min(cmp.Or(columns, textWidth), textWidth), narrow: columns > 0}
 	b.wrap(s.Headline, 0)
 	b.WriteByte('\n')
@@ -49,13 +54,25 @@ func (s Story) Wrapped(columns int) string {
 	if s.Conclusion != "" || s.Mechanism != "" {
 		b.WriteByte('\n')
 	}
-	for _, line := range [][2]string{{"cause: ", s.Conclusion}, {"pattern: ", s.Mechanism}} {
-		if line[1] != "" {
-			b.WriteString(line[0])
-			b.wrapFrom(line[1], len(line[0]))
-		}
+	if len(s.Facts) == 0 {
+		flaw = s.Conclusion
+	} else if flaw == "" {
+		flaw = factsOnly
 	}
+	b.item("cause: ", flaw)
+	for _, fact := range facts {
+		b.item("       - ", fact.Text)
+	}
+	b.item("pattern: ", s.Mechanism)
 	return b.String()
+}
+
+// item writes a paragraph behind a label, unless it is empty.
+func (b *page) item(label, text string) {
+	if text != "" {
+		b.WriteString(label)
+		b.wrapFrom(text, len(label))
+	}
 }
 
 func (s Story) writeSteps(b *page) {

@@ -16,6 +16,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
+	"github.com/picklock-dev/picklock/internal/explain/repair"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -120,6 +121,28 @@ func (r row) checkWording(t *testing.T, res *result) {
 		writeFile(t, causesFile, strings.Join(slices.Sorted(maps.Values(lines)), ""))
 	case lines[r.name()] != line:
 		t.Errorf("%s differs; if that is meant, run with -rewrite-causes\n got %swant %s", causesFile, line, lines[r.name()])
+	}
+}
+
+// checkFixIsExplained checks that picklock explain has the variant that a run gets, and that its cause is short.
+func checkFixIsExplained(t *testing.T, res *result) {
+	t.Helper()
+	if !res.violated || res.Evidence == nil {
+		return
+	}
+	listed := append(repair.Variants(res.defect), repair.ThreadRace())
+	for _, v := range slices.Clone(listed) {
+		listed = append(listed, repair.Variants(v.See)...)
+	}
+	data := cause.Join(res.Timeline, res.Timeline.Header.Lock, res.Evidence)
+	v := cause.Violated{Property: res.choice.Property, Violation: res.choice.Violation}
+	for _, chosen := range repair.Observed(data.Facts(v, data.Explain(v.Violation))).Choose(res.defect) {
+		if !slices.ContainsFunc(listed, func(v repair.Variant) bool { return v.ID == chosen.ID }) {
+			t.Errorf("the explanation of %s lacks %s", res.defect, chosen.ID)
+		}
+	}
+	if text := artifact.Story(res.Outcome, res.choice).Wrapped(0); strings.Count(text, "\n       - ") > 3 {
+		t.Errorf("the cause has more than three facts:\n%s", text)
 	}
 }
 

@@ -74,6 +74,7 @@ func testRows(t *testing.T, chosen func(row) bool) {
 		r.checkLeaks(t, res)
 		checkCallIDs(t, res)
 		r.checkWording(t, res)
+		checkFixIsExplained(t, res)
 		if r.bug != "" && *twinsFlag {
 			if err := r.checkTwin(t, w, setup); err != nil {
 				t.Error(err)

@@ -90,3 +90,42 @@ func (a *analysis) unsentRenewal(work *history.Event, from, to time.Duration) *l
 	}
 	return cmp.Or(ledger.Last(a.FailedConnections(work.Node, from, to)), ledger.Last(a.FailedWrites(work.Node, from, to)))
 }
+
+// uncitedFailure cites a failed request that the name does not need, and that a reader does: the one after which a call
+// fell silent, or the aborted transaction of a release.
+func (a *analysis) uncitedFailure(clauses []Clause) []Clause {
+	f := Facts{Data: a.Data, Clauses: clauses}
+	if e := f.FailureBeforeSilence(); e != nil && (!f.Has(Replied) || f.Find(Replied).Request != e) {
+		return []Clause{a.replied(e, f.Find(Silent).To)}
+	}
+	stayed := f.Find(Stayed)
+	if stayed == nil || stayed.Request.Op == none {
+		return nil
+	}
+	exec := ledger.Last(ledger.Filter(a.ReleaseOf(stayed.Request.Op), func(e *ledger.Entry) bool {
+		return ledger.Verb(e.Args) == "EXEC" && e.Answered(a.at)
+	}))
+	if exec == nil || exec.Reply != "nil" {
+		return nil
+	}
+	return []Clause{a.replied(exec, a.at)}
+}
+
+// FailureBeforeSilence is the last request of a silent call to one of its servers, if that failed or got no reply.
+func (f Facts) FailureBeforeSilence() *ledger.Entry {
+	silent := f.Find(Silent)
+	if silent == nil || silent.Request == nil {
+		return nil
+	}
+	sent := ledger.Filter(f.Requests(silent.Request.Op), func(e *ledger.Entry) bool { return e.Sent <= silent.From })
+	slices.SortStableFunc(sent, func(x, y *ledger.Entry) int { return cmp.Compare(y.Sent, x.Sent) })
+	for _, e := range sent {
+		repeated := slices.ContainsFunc(sent, func(later *ledger.Entry) bool {
+			return later.Sent > e.Sent && (f.Log.Servers <= 1 || later.Server == e.Server)
+		})
+		if !repeated && (e.Lost(silent.To) || e.Failed(silent.To) && e.Error != noNode && e.Error != nodeExists) {
+			return e
+		}
+	}
+	return nil
+}

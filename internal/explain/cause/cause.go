@@ -44,6 +44,7 @@ type Cause struct {
 	// Kind is the row whose condition the clauses satisfy; nil if there is none.
 	Kind *Kind
 	// Flaw is the bug; nil if the facts show none. FlawClauses tell it from the others that can have the name of Kind.
+	// They have no part in the name.
 	Flaw        *Flaw
 	FlawClauses []Clause
 	// Source is the line of the lock to look at first.
@@ -145,6 +146,7 @@ func (d *Data) Explain(v checker.Violation) Cause {
 	}
 	c.Clauses = append(c.Clauses, a.vainAttempt(c.Clauses)...)
 	c.Clauses = append(c.Clauses, a.preemptions()...)
+	c.FlawClauses = append(c.FlawClauses, a.uncitedFailure(c.Clauses)...)
 	if race := ThreadRace(d.History, c.Clauses); race != nil && Abort(d.History) == nil {
 		c.Source = race.Source
 	}

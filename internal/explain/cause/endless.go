@@ -32,7 +32,7 @@ func (a *analysis) endlessCall() []Clause {
 		clauses[0].Source = waits[0].Source
 	}
 	if len(all) > 0 {
-		clauses = append(clauses, a.replied(ledger.Last(all), a.v.To))
+		clauses = append(clauses, a.replied(ledger.Last(all), open.To))
 	}
 	return append(clauses, waits...)
 }

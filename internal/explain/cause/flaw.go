@@ -31,7 +31,7 @@ var (
 	TimeoutEnters     = &Flaw{Headline: "an acquire whose time is up reports success"}
 	CancelEnters      = &Flaw{Headline: "an acquire that is cancelled or interrupted reports success"}
 	ErrorEnters       = &Flaw{Headline: "an acquire whose request fails reports success"}
-	ThreadEnters      = &Flaw{Headline: "a second thread of the holder's process is taken for the holder"}
+	ThreadEnters      = &Flaw{Headline: "a second thread of the holder's process enters without a request"}
 	PredecessorEnters = &Flaw{
 		Headline: "a waiter whose predecessor has left enters without listing the queue again",
 	}
@@ -76,12 +76,12 @@ var (
 	OrphanedData  = named("stuck/leaked/lost-reply")
 	WedgedHandle  = named("errors/handle/failed-release")
 	UnmadeRelease = &Flaw{
-		Headline: "a failed release is not repeated, and leaves the key or node", Name: "stuck/leaked/failed-release",
+		Headline: "a release ends after a failed request, and leaves the key or node", Name: "stuck/leaked/failed-release",
 	}
 	DeadConnection = &Flaw{
-		Headline: "a client keeps a connection that is broken, so its calls fail for good", Culprit: DesignOfLock,
+		Headline: "a client keeps using a connection that has failed or timed out", Culprit: DesignOfLock,
 	}
-	AwaitsReplica = &Flaw{Headline: "an acquire needs more replicas than are left"}
+	AwaitsReplica = &Flaw{Headline: "an acquire waits for more replicas than answer"}
 )
 
 // The flaws of fencing.
@@ -111,14 +111,14 @@ var (
 	ServerListsOldNode = &Flaw{
 		Headline: "a lagging server still shows an expired session's node", Culprit: Server,
 	}
-	ServerLosesTokens  = &Flaw{Headline: "the server loses the counter of the fencing tokens", Culprit: Server}
+	ServerLosesTokens  = &Flaw{Headline: "fencing tokens do not rise after the server has lost data", Culprit: Server}
 	ServerLosesSession = &Flaw{
 		Headline: "the server loses its data, and no longer serves its clients' sessions", Culprit: Server,
 		Name: "stuck/lost/server",
 	}
 )
 
-const lateSignal = "a holder has no deadline, and no loss signal reaches it before a rival enters"
+const lateSignal = "a holder gets no loss signal before a rival enters"
 
 func kindNamed(name string) *Kind {
 	return table[slices.IndexFunc(table, func(k *Kind) bool { return k.Name == name })]

@@ -52,7 +52,7 @@ var jobRows = []*Kind{
 	row("overlap/outlived/not-stopped", "the job promises to stop, but its work goes on after the lock is lost",
 		has(Working, stops), has(Expired)).
 		or(has(Working, stops), has(Vanished)).or(has(Working, stops), has(SessionExpired)),
-	row("overlap/outlived/renewal-ended", "renewal ends before the work does, and the lease runs out",
+	row("overlap/outlived/renewal-ended", "renewals stop or fail before the work ends, and the lease runs out",
 		has(Replied), has(LeftAlone), has(Expired), has(Working)).
 		or(has(Renewed), has(LeftAlone), has(Expired), has(Working)),
 	row("overlap/outlived/not-renewed", "the work outlasts the lease, and nothing renews it in time",

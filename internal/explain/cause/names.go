@@ -14,7 +14,7 @@ var table = slices.Concat(jobRows, loopRows, leakRows, overlapRows, waitRows, ca
 
 // leakRows: data that no holder or waiter owns is in the way.
 var leakRows = []*Kind{
-	row("stuck/leaked/foreign", "a key or node that is no part of the lock is taken for a holder",
+	row("stuck/leaked/foreign", "a persistent node, or data that no client wrote, stays in a waiter's way",
 		has(AmongEphemeral)).or(has(Stayed, byServer)),
 	row("stuck/leaked/renewed", "renewal keeps or recreates the key while its client has no hold", has(RenewedUnheld)),
 	row("stuck/leaked/revived", "an acquire brings back the key that another client has released", has(Revived)),
@@ -92,7 +92,7 @@ var overlapRows = []*Kind{
 		has(TTLKept, by(ledger.Acquire))),
 	row("overlap/expired/short-ttl", "the key's TTL is shorter than the lease", has(TTLSet, short), has(Expired)).
 		or(has(ExpiredAtOnce, relative)),
-	row("overlap/expired/late-start", "the holder does not count its lease from the request, and a delay uses it up",
+	row("overlap/expired/late-start", "a delay uses up part of the lease, and the holder outlasts the rest",
 		has(Delayed), has(Expired)).or(has(Delayed), has(Deleted)).or(has(Delayed), has(Lapsed)),
 	row("overlap/expired/deadline", "the holder relies on the lock for longer than its key lasts",
 		has(Deadline), has(Expired)).or(has(Replied, by(ledger.Renewal), noAnswer), has(Deadline)).
@@ -104,7 +104,7 @@ var overlapRows = []*Kind{
 	leaseRow("overlap/unrenewed/gave-up", "renewal stops after one that failed or got no reply in time",
 		has(Replied, by(ledger.Renewal), errored), has(NoRenewal), has(RenewalPeriod), lacks(WaitsAt)).
 		or(has(Replied, by(ledger.Renewal)), has(NoRenewal), has(RenewerEnded)),
-	leaseRow("overlap/unrenewed/unanswered", "renewals fail or get no reply until the lease ends",
+	leaseRow("overlap/unrenewed/unanswered", "the last renewal within the lease fails or gets no reply in time",
 		has(Replied, by(ledger.Renewal)), has(NoRenewal)).or(has(Replied, by(ledger.Renewal)), has(NextRenewal)),
 	leaseRow("overlap/unrenewed/stopped", "renewal stops, or does not start in one hold, although none has failed",
 		has(NoRenewal), has(RenewerEnded)).or(has(NoRenewal), has(RenewalPeriod), lacks(WaitsAt), lacks(Fault)),
@@ -117,12 +117,12 @@ var overlapRows = []*Kind{
 		has(Wrote, by(ledger.Renewal)), has(Interrupted)),
 	row("lease/unchecked/interrupted", "a hold goes on after another client has held the lock",
 		has(Held), has(Interrupted)),
-	row("overlap/unchecked/no-write", "an acquire succeeds without having left any data on the server",
+	row("overlap/unchecked/no-write", "an acquire succeeds without leaving new data on the server",
 		has(WroteNothing)),
 	row("overlap/unchecked/minority", "an acquire succeeds without a majority of the servers", has(WroteToFew)),
 	row("overlap/unchecked/wake-up", "a waiter stops waiting and succeeds without listing the queue again",
 		has(Acquired), has(Present), has(Watched)),
-	row("overlap/unchecked/order", "an acquire succeeds behind an older node without waiting for it",
+	row("overlap/unchecked/order", "an acquire succeeds although an older node is ahead of it",
 		has(Acquired), has(Present, ofMutex)),
 	row("overlap/unchecked/limit", "an acquire succeeds although conflicting holders are on the server",
 		has(Acquired), has(Present)),
@@ -134,7 +134,7 @@ var waitRows = []*Kind{
 		has(NotReturned), has(Repeated)),
 	row("stuck/open/silent", "a call waits in silence and does not return, although nothing is in its way",
 		has(NotReturned)),
-	row("stuck/asleep/no-reply", "a call keeps waiting for a reply that was lost",
+	row("stuck/asleep/no-reply", "a request gets no reply, and its call sends no other",
 		has(Silent), has(Hung), has(Replied)).
 		or(has(Silent), has(Replied, givenUp), lacks(Disconnected), lacks(Gone), lacks(Returned), lacks(Faulted)),
 	row("stuck/asleep/no-connection", "a call loses its connection, and sends no request over a new one",
@@ -143,12 +143,12 @@ var waitRows = []*Kind{
 		has(Silent, afterRequest), has(SessionExpired)),
 	row("stuck/lost/server", "the server loses the node that a waiter watches, and the waiter goes on waiting",
 		has(Silent, afterRequest), has(Vanished)),
-	row("stuck/asleep/wrong-node", "a waiter watches a node that is not ahead of its own",
+	row("stuck/asleep/wrong-node", "a waiter asks for a node that is not ahead of its own, and then waits",
 		has(Silent), has(WatchedLater)),
 	row("stuck/asleep/notified", "a waiter gets its notification and does not try again", has(Silent), has(Notified)),
 	row("stuck/asleep/missed-release", "a waiter starts to listen after the release, and does not check again",
 		has(Silent), has(Listened)),
-	row("stuck/asleep/no-retry", "a waiter gets no notification once the lock is free, and does not try again",
+	row("stuck/asleep/no-retry", "a waiter sends no further request, although nobody holds the lock",
 		has(Silent, afterRequest), has(Gone)),
 	row("stuck/asleep/no-request", "an acquire waits or keeps being refused inside its process, and sends no request",
 		has(Silent, by(ledger.Acquire, ledger.Reentry)), lacks(Silent, afterRequest), lacks(Returned), lacks(Faulted),
@@ -171,11 +171,11 @@ var callRows = []*Kind{
 	row("errors/handle/failed-acquire", "the acquires of a handle keep failing, and send no request",
 		has(Returned, by(ledger.Acquire)), has(FailedAgain), has(Silent)),
 
-	row("query/answered/locally", "a query answers from its client's state, which is out of date",
+	row("query/answered/locally", "a query gives a wrong answer without a request",
 		has(Faulted, by(ledger.Query), success), has(Silent)),
-	row("query/answered/misread", "a query draws the wrong answer from the server's reply",
+	row("query/answered/misread", "a query gets the server's reply, and gives a wrong answer",
 		has(Faulted, by(ledger.Query), success), has(Replied, answered)),
-	row("query/answered/after-error", "a query answers although the server did not",
+	row("query/answered/after-error", "a query answers although its request failed or got no reply",
 		has(Faulted, by(ledger.Query), success), has(Replied)),
 
 	row("errors/needless/own-lease", "a hold keeps others out long after the lease that it asked for",
@@ -191,7 +191,7 @@ var callRows = []*Kind{
 	row("token/counted/reset", "the counter of the fencing token expires, or is deleted or lost", has(CounterFell)),
 	row("token/counted/separately", "the fencing token is counted in another request than the one that wins",
 		has(FenceApart)),
-	row("token/counted/on-client", "the fencing token does not come from the server", has(FenceAbsent)),
+	row("token/counted/on-client", "the fencing token is in no reply to its acquire", has(FenceAbsent)),
 }
 
 // The ways in which a lock fails without a history, for OfCrash.

@@ -34,8 +34,8 @@ const (
 		"that error, and that its next attempt uses a new connection."
 	reconnectToLead = "No request follows the loss of the connection. Make sure that the loop outlives that error, and " +
 		"that its next attempt uses a new connection."
-	reconnectOrReset = "Either the client does not connect again after its connection has failed, or that error leaves " +
-		"a flag, a mutex or other state set. Correct the one that stops the later calls."
+	reconnectOrReset = "No connection has worked since one failed. If the client does not connect again, make it do " +
+		"so. Also check that the error leaves no flag, mutex or other state set."
 )
 
 // showing limits a step to the runs with a sign.

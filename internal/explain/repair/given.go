@@ -111,3 +111,10 @@ func counterLost(f cause.Facts) bool {
 	kind := c.Value.Previous.By.Kind
 	return kind == evidence.Restored || kind == evidence.External
 }
+
+func renewalFailed(f cause.Facts) bool {
+	c := f.Find(cause.Replied, ledger.Renewal)
+	return c != nil && ofReply(c).has(requestFailed)
+}
+
+func endedInFailure(f cause.Facts) bool { return f.FailureBeforeSilence() != nil }

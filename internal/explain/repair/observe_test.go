@@ -38,7 +38,7 @@ func TestFixFollowsTheFateOfTheRequest(t *testing.T) {
 		says, refused string
 	}{
 		{"errors/needless/acquire", afterTimeout(1, 0), "used again", "rival"},
-		{"errors/needless/acquire", afterTimeout(2, 0), "does not get through", "rival"},
+		{"errors/needless/acquire", afterTimeout(2, 0), "fails or gets no reply", "rival"},
 		{"stuck/asleep/no-reply", afterTimeout(2, 0), "timeout", "gives the request up"},
 		{"stuck/asleep/no-reply", afterTimeout(2, 3), "gives the request up", "timeout"},
 		{"overlap/unrenewed/gave-up", afterTimeout(2, 3), "Keep renewing", "timeout"},

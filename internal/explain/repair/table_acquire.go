@@ -27,8 +27,8 @@ var acquireRepairs = []Repair{
 			on(onZooKeeper, "Do not delete another client's node. An ephemeral node ends with its holder's session."),
 			on(inScript, "Let the script remove a holder only after its whole lease has passed on the server's clock."),
 			on(hasTTL, "Do not delete a lock that you have not acquired. Its TTL frees it if its holder has died."),
-			otherwise("Do not delete a lock that looks stale: give it a TTL and let the server expire it, or test and " +
-				"replace it in one script."),
+			otherwise("Do not delete another's lock: give it a TTL and let the server expire it, or test and replace it in " +
+				"one script."),
 		},
 		"Between the test and the delete, a rival can replace the stale key by its own.",
 	},
@@ -78,7 +78,7 @@ var acquireRepairs = []Repair{
 		"overlap/unlocked/error overlap/unlocked/no-request",
 		[]step{
 			given(noAcquire, "Request the lock on every path to the work, and wait for the reply before it begins."),
-			otherwise("Treat an error or a timeout of the acquire as a refusal, and skip the work."),
+			otherwise("Begin the work only after the acquire has succeeded. Treat an error or a timeout as a refusal."),
 			also(ofJob|knewItHadNoLock, "If it is meant to run without the lock then, declare {FailsOpen}."),
 		},
 		"A request that fails says nothing about the lock, which another machine may hold.",
@@ -89,7 +89,8 @@ var acquireRepairs = []Repair{
 			on(requestFailed, returnTheError).fixes(cause.IgnoredReply),
 			on(sentNothing, "Return success without a request only to the thread that holds the lock, and only while "+
 				"its hold is valid.").fixes(cause.NoRequest),
-			otherwise("Return success only if the reply says that the server has granted the lock to this thread.").
+			otherwise("Return success only after a write that keeps rivals out. Check its reply, and make the token or the " +
+				"time that it stores anew for each write.").
 				fixes(cause.IgnoredReply),
 		},
 		"Nothing on the server keeps a rival out of a hold that wrote nothing.",

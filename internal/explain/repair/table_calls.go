@@ -37,8 +37,7 @@ var callRepairs = []Repair{
 				"result, refuse a free lock."),
 			on(errorReply, "Correct the request that gets the error, or handle that error and try again."),
 			on(onRedis|keptConnection, dropTheConnection),
-			on(requestFailed, "The request does not get through although the server is reachable. Connect again after a "+
-				"failure, and repeat the request."),
+			on(requestFailed, "The request fails or gets no reply. Connect again after a failure, and repeat the request."),
 			on(wasRefused, retryAfterRival),
 			otherwise("Wait or fail only while another holder has the lock, and check how the reply is read."),
 		),
@@ -52,11 +51,11 @@ var callRepairs = []Repair{
 	{
 		"errors/needless/release errors/needless/extend",
 		byActivity(reconnectOrReset,
-			on(sentNothing, "The call fails without a request. Keep what it needs with the hold, and do not reuse the "+
-				"acquire's context."),
+			on(sentNothing, "The call fails without a request. Find what stops it in its process, such as missing state or "+
+				"a context that has ended."),
 			on(otherToken, matchTheToken),
 			on(onRedis|keptConnection, dropTheConnection),
-			on(requestFailed, "Correct the request that gets the error, or handle that error."),
+			on(requestFailed, "The request fails or gets no reply. Correct it, or handle that failure and try again."),
 			otherwise("Use the [key] and the token of this very hold, and check how the reply is compared."),
 		),
 		"A valid holder is refused if another attempt has replaced its token, or if a success is misread.",

@@ -48,7 +48,8 @@ var dataRepairs = []Repair{
 	},
 	{
 		"period/skipped/refused",
-		only("Put the period's number into the name or the value of the [key], and skip only if it is the current one."),
+		only("Skip only if the work of the current period is done or under way. If a [key] marks that, put the period's " +
+			"number into its name or its value."),
 		"A scheduler calls just as the period begins, when what the previous period has left can still be there.",
 	},
 	{

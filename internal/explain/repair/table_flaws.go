@@ -12,8 +12,8 @@ type flawRepair struct {
 	under string
 }
 
-func ofFlaw(id string, flaw *cause.Flaw, under, text string) flawRepair {
-	return flawRepair{Repair{names: "flaw/" + id, steps: only(text)}, flaw, under}
+func ofFlaw(id string, flaw *cause.Flaw, under, text string, extras ...step) flawRepair {
+	return flawRepair{Repair{names: "flaw/" + id, steps: append(only(text), extras...)}, flaw, under}
 }
 
 func elsewhere(flaw *cause.Flaw, under string) flawRepair {
@@ -30,8 +30,6 @@ const (
 	noProgress = "stuck/asleep/no-re* stuck/asleep/no-connection stuck/retrying/free-lock stuck/unknown/* " +
 		"errors/handle/* errors/needless/acquire"
 
-	stopAtDeadline = "Give the holder a deadline, one lease after its last successful acquire or renewal was sent, and " +
-		"let it stop by then. Have the resource check a fencing token."
 	replaceConnection = "Close a connection after an error or a timeout, and connect again for the next request."
 )
 
@@ -60,12 +58,16 @@ var flawRepairs = []flawRepair{
 	ofFlaw("early-expiry", cause.ServerEndsSession, ownNode,
 		"Have the resource check a fencing token, since no deadline foresees an early expiry."),
 	elsewhere(cause.OutlivesSession, "overlap/unchecked/own-node"),
-	ofFlaw("server-clock", cause.ServerClockSteps, leaseOver,
+	ofFlaw("server-clock", cause.ServerClockSteps, leaseOver+" overlap/unrenewed/refused",
 		"Let the clock that decides expiry only slew, leave a margin for its drift, and have the resource check a "+
-			"fencing token."),
+			"fencing token.", given(missedLoss, "Also end the hold when a renewal is refused.").besides()),
 	elsewhere(cause.StaleTimestamp, "overlap/expired/clock overlap/unknown/*"),
-	ofFlaw("no-deadline", cause.OutlivesLease, leaseOver, stopAtDeadline),
-	ofFlaw("late-signal", cause.LateLeaseSignal, leaseOver, stopAtDeadline),
+	ofFlaw("no-deadline", cause.OutlivesLease, leaseOver,
+		"Let the holder stop at a deadline: one lease after its last successful acquire or renewal was sent, less a "+
+			"margin for drift, such as 1 % of the lease. Have the resource check a fencing token."),
+	ofFlaw("late-signal", cause.LateLeaseSignal, leaseOver,
+		"Signal the loss before the lease can have ended: one lease after the last successful acquire or renewal was "+
+			"sent, less a margin for drift, such as 1 % of the lease. Have the resource check a fencing token."),
 	ofFlaw("count-reset", cause.ReentryRestarts, "overlap/deleted/inner-release",
 		"Refuse a re-acquire once the hold has expired, and do not start a new count."),
 

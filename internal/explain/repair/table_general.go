@@ -57,18 +57,19 @@ var generalRepairs = []Repair{
 
 // Several repairs share these steps.
 const (
-	matchTheToken = "The request is sent, and refused because its token is not the stored value; the cause shows both. " +
-		"Send exactly what the acquire has stored: use the same lock object, and the same encoding."
-	correctTheRelease = "The release is sent and leaves the [key]; the cause shows what it got. Correct how it compares " +
-		"the owner, or repeat it after an error."
+	matchTheToken = "The request's token is not the stored value, and the [key] stays as it was. Send exactly what the " +
+		"acquire has stored: use the same lock object, and the same encoding."
+	correctTheRelease = "The release is sent and leaves the [key]. Correct how it compares the owner, or repeat it " +
+		"after an error."
 	releaseOnEveryPath = "Release after the work on every path, with the object that has acquired, and check the " +
 		"release's error."
-	undoTheAcquire = "Make the release undo all that the call has acquired: each count, each member and each server."
-	sendTheLease   = "Send the declared lease as the TTL, in the acquire and in each renewal. Check its unit, a " +
+	undoTheAcquire = "Undo all that the call has acquired, on every path and on every server. Check the result of each " +
+		"request that does so, and repeat a transaction that is aborted."
+	sendTheLease = "Send the declared lease as the TTL, in the acquire and in each renewal. Check its unit, a " +
 		"library's default, and that a renewal does not add to the TTL."
 	stopTheRenewer = "The lock is still renewed after the call has returned. Stop the renewer on every path, in a " +
 		"[finally], and then release."
-	keepRenewing    = "Keep renewing after a renewal has failed: catch its error, and try again."
+	keepRenewing    = "Keep renewing after a renewal has failed: catch its error, and try again while the lease lasts."
 	resetTheFlags   = "Find what stops the call in its process, such as a flag or a mutex, and reset it in a [finally]."
 	retryAfterRival = "Refuse only while another client holds the lock, and try again when a rival's request gets in " +
 		"between."
@@ -76,8 +77,8 @@ const (
 	keepAcquiring  = "Keep trying to acquire after a request has failed."
 	// A timeout that leaves the connection open is not on record, so this cannot claim that there is none.
 	limitTheWait      = "If nothing ends the wait for a lost reply well within the lease, set a timeout that does."
-	dropTheConnection = "The connection is used again after a request on it has timed out. Close it at a timeout or an " +
-		"error, and open a new one."
+	dropTheConnection = "The connection is used again after a call has failed without its reply. Close it at a timeout " +
+		"or an error, and open a new one."
 	stopWithoutRenewal = "When a renewal is refused, or none has succeeded for a lease, [stop]."
 	stopWithTheSession = "At a disconnect, and before the session can have expired, [stop]."
 )

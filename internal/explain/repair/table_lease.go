@@ -9,9 +9,9 @@ var leaseRepairs = []Repair{
 			given(loopBlocked, unblockTheLoop),
 			on(renewsTooLate, "The renewal comes after the TTL has ended. Renew every third of the TTL, also while a "+
 				"piece of work runs."),
-			on(onRedis|ofJob, "No renewal is sent. If the job has a renewer, check that it starts, that the work does not "+
-				"block it, and that it gets as far as its request. Otherwise add one, or make the TTL and the declared "+
-				"{Lease} much longer than all the work of a call."),
+			on(onRedis|ofJob, "No renewal is sent in time. If the job has a renewer, check that it starts, that the work "+
+				"does not block it, and that it gets as far as its request. Otherwise add one, or make the TTL and the "+
+				"declared {Lease} much longer than all the work of a call."),
 		},
 		"The server frees the lock when its TTL ends, whether or not the work has. Each piece of work takes up to " +
 			"the declared longest time.",
@@ -37,8 +37,8 @@ var leaseRepairs = []Repair{
 				"[stop]."),
 			given(endedEarly, "The hold ends because no renewal has completed. Give a renewal time for its reply, but "+
 				"well below the lease, and send the next one while the lease lasts."),
-			otherwise("Set a timer that does not wait for the renewals, and [stop] before a lease has passed since " +
-				"the last successful one was sent."),
+			otherwise("Set a timer that does not wait for the renewals, and [stop] before a lease has passed since the " +
+				"last successful one was sent. Leave a margin for drift, such as 1 % of the lease."),
 		},
 		"A holder that cannot reach the server is not told that its lease has ended, so it has to keep the time " +
 			"itself.",
@@ -58,16 +58,16 @@ var leaseRepairs = []Repair{
 		[]step{
 			on(onZooKeeper, "Write only to a node of your own session, and treat a missing one as the loss of the "+
 				"lock."),
-			on(wasRefused, "The server refuses the renewal. Check its reply, and treat a refusal as the loss of the "+
-				"lock."),
+			on(wasRefused, "The last request changes nothing on the server. Check the renewal's reply, and treat a refusal "+
+				"as the loss of the lock."),
 			on(noRenewalCited, "When no renewal has succeeded for a lease, [stop]."),
 			on(recreated, "Do not create the key again in a renewal. Treat a missing key as the loss of the lock."),
 			on(inScript, "Let the script change the key only if it still has your token, and treat any other result as "+
 				"the loss of the lock."),
 			given(byReentry, "Check the owner and re-acquire in one script, and treat any other result "+
 				"as the loss of the lock."),
-			given(inBackground, "Let timers and background tasks write the key only in a script that "+
-				"checks the token, and stop them when their call or hold ends."),
+			given(inBackground, "Let the cited request write only in a script that checks its own token, or remove it. If "+
+				"a hold has started it, stop it when that hold ends."),
 			otherwise("Renew with one script that sets the TTL only if the key still has your token, as a library's " +
 				"own method does, and treat any other result as the loss of the lock."),
 		},
@@ -102,7 +102,8 @@ var leaseRepairs = []Repair{
 			on(otherToken, matchTheToken),
 			on(shortTTL, sendTheLease),
 			given(loopBlocked, unblockTheLoop),
-			on(sentInVain, "The renewal is sent and does not set the TTL. Correct the cited request."),
+			on(sentInVain, "The last request for the key fails, or leaves its TTL as it was. Correct that request, or "+
+				"repeat it after a failure."),
 			otherwise("Renew every third of the lease, from a timer that neither the work nor a slow request can hold " +
 				"up."),
 		},
@@ -118,10 +119,10 @@ var leaseRepairs = []Repair{
 	{
 		"overlap/expired/short-ttl stuck/leaked/long-ttl errors/needless/own-lease long-lease",
 		[]step{
-			on(zeroTTL, "The cited request sends a TTL of zero. Check the unit in which the client takes the lease."),
+			on(zeroTTL, "The cited request sends a TTL of zero or less. Check the unit in which the client takes the lease."),
 			on(onZooKeeper, "Ask for the declared lease as the session timeout."),
-			on(wrongUnit, "The TTL is in the wrong unit. EX and EXPIRE take seconds, and PX and PEXPIRE take "+
-				"milliseconds."),
+			on(wrongUnit, "The TTL is far from the lease, so check its unit. EX and EXPIRE take seconds, and PX and "+
+				"PEXPIRE take milliseconds."),
 			otherwise(sendTheLease),
 			also(steadyTTL, "If the TTL is right, correct {Lease}."),
 		},
@@ -131,15 +132,16 @@ var leaseRepairs = []Repair{
 	{
 		"overlap/expired/late-start overlap/expired/deadline",
 		[]step{
-			on(requestFailed, "Move the deadline only when a renewal has succeeded."),
-			otherwise("Count the lease from before the request was sent, and end it no later than the server does."),
+			given(failedRenewal, "Move the deadline only when a renewal has succeeded."),
+			otherwise("Count the lease from before the request was sent, and end the hold earlier than the server does. " +
+				"Leave a margin for drift, such as 1 % of the lease."),
 		},
 		"The TTL runs from the execution of the request, and its reply can take any time.",
 	},
 	{
 		"overlap/expired/old-timestamp",
-		only("Compute the stored time anew for each write, and not once before the wait. End the hold a lease after " +
-			"that time, and fail the attempt if that has passed."),
+		only("Compute the stored time anew just before each write. End the hold a lease after that time, and fail the " +
+			"attempt if that has passed."),
 		"Rivals go by the stored time. If it is older than the write, they take over before the holder's lease has ended.",
 	},
 	{
@@ -156,8 +158,8 @@ var leaseRepairs = []Repair{
 		"overlap/expired/clock stuck/leaked/clock",
 		[]step{
 			on(onZooKeeper, "Measure durations on the monotonic clock, and let the session end a dead holder's lock."),
-			on(relativeTTL, "Measure the lease on the monotonic clock, and leave a margin for the drift of the "+
-				"server's clock."),
+			on(relativeTTL, "Measure the lease on the monotonic clock, and leave a margin for drift, such as 1 % of the "+
+				"lease."),
 			given(serverClock, "The clock that decides expiry is a server's. Let it only slew, and have the resource "+
 				"check a fencing token."),
 			otherwise("Decide expiry by the server's clock, with a relative TTL or its TIME, and never by a client's."),

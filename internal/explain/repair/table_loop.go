@@ -15,7 +15,7 @@ var loopRepairs = []Repair{
 		[]step{
 			on(steppedDown, "Do no duty after the loop has stepped down. Finish the last one before the release, and "+
 				"cancel and wait for any timer or thread that does them.").fixes(cause.AfterRelease),
-			on(sentTheirToken, "All machines send the same token. Make a new random one for each acquire.").
+			on(sentTheirToken, "Two machines send the same token. Make a new random one for each acquire.").
 				fixes(cause.SharedToken),
 			on(wasDeleted, "Another machine deletes the leader's [key]. Let each machine release only a lock that it "+
 				"still owns.").fixes(cause.DeletedByPeer),
@@ -25,8 +25,8 @@ var loopRepairs = []Repair{
 				"library's own method does, and step down if it is refused.").fixes(cause.NotHeld),
 			on(wasRefused, "Check the result of each acquire and renewal. After a refusal, do no duty until a new "+
 				"acquire has succeeded.").fixes(cause.NotHeld),
-			on(requestFailed, "Do not count an error as a success. Do the duty only while the last successful acquire "+
-				"or renewal is less than a lease old.").fixes(cause.NotHeld),
+			on(requestFailed, "The last request has failed or has had no reply. Before each duty, check that the last "+
+				"successful acquire or renewal was sent less than a lease ago.").fixes(cause.NotHeld),
 			otherwise("Renew or check the lock before each duty, and step down when that is refused or none has " +
 				"succeeded for a lease.").fixes(cause.NotHeld),
 		},
@@ -34,7 +34,8 @@ var loopRepairs = []Repair{
 	},
 	{
 		"leader/stopped/duty",
-		only("On a stop, cancel the duty's timer or thread and wait for it; then release the lock and return."),
+		only("On a stop, end whatever does the duty, such as a timer or a thread, and wait for it; then release the lock " +
+			"and return."),
 		"The next leader starts as soon as the lock is free.",
 	},
 	{

@@ -55,11 +55,11 @@ var releaseRepairs = []Repair{
 	{
 		"overlap/deleted/background overlap/deleted/renewal",
 		[]step{
-			on(onZooKeeper, "Let background tasks delete only the node of their own hold or attempt."),
-			on(ownLock, "Do not let a timer or a renewal delete the key of a hold that goes on, and stop those of "+
-				"earlier holds."),
-			otherwise("Let timers and renewals delete the key only in a script that checks the token, and stop them at " +
-				"the release."),
+			on(onZooKeeper, "Let the cited request delete only a node of its own hold or attempt, or remove it."),
+			on(ownLock, "The cited request deletes a key that its own machine still holds. Remove it, or let it check the "+
+				"token of the hold that has started it."),
+			otherwise("Remove the cited request, or let it compare its own token and delete in one atomic step. If a hold " +
+				"has started it, stop it at the release."),
 		},
 		"A request from the background can arrive after the lock has passed to another holder.",
 	},
@@ -68,8 +68,9 @@ var releaseRepairs = []Repair{
 		[]step{
 			on(earlierAttempt, "The cleanup of a failed attempt arrives after the next one has won. Use a new token for "+
 				"each attempt; with a library, turn off its retries and call it again yourself.").fixes(cause.LateCleanup),
-			on(sentInVain, "The lock is released after a renewal has failed; some libraries do that by themselves. "+
-				"Renew with a request that leaves the [key] alone when it fails, or stop the work before the release.").
+			on(sentInVain, "The lock is released after a request for it has failed; some libraries do that after a "+
+				"renewal. Renew with a request that leaves the [key] alone when it fails, or stop the work before the "+
+				"release.").
 				fixes(cause.FailedRenewal),
 			on(beforeTheWork, "Move the release behind the work. It is sent before the work begins, as by a block, a "+
 				"helper or an async function that has already returned.").fixes(cause.EarlyRelease),
@@ -124,7 +125,8 @@ var releaseRepairs = []Repair{
 		[]step{
 			on(stillRenewed, stopTheRenewer),
 			on(onZooKeeper|requestFailed, "Give the node a unique prefix. After a create has failed, sync, list the "+
-				"children, and delete or use the node with that prefix."),
+				"children, and delete or use the node with that prefix. Repeat these requests until they succeed or the "+
+				"session ends."),
 			on(onZooKeeper, "Delete your own node on every early return, timeout or error, and repeat a delete that "+
 				"fails."),
 			on(requestFailed, "After an acquire has failed or timed out, remove what it can have written, with a "+
@@ -173,8 +175,7 @@ func unlessReleased(missing ...step) []step {
 		on(sentInVain|noRelease, "No release is sent: after the work, the call only reads the [key]. Look for an "+
 			"error, an early return or a wrong comparison between that read and the release.").fixes(cause.FailedRelease),
 		on(sentInVain, correctTheRelease).fixes(cause.FailedRelease),
-		on(releasedLate, "The release comes long after the call has returned. Send it as soon as the work has "+
-			"ended.").fixes(cause.FailedRelease),
+		on(releasedLate, "The release comes too late. Send it as soon as the work has ended.").fixes(cause.FailedRelease),
 		on(partlyReleased, undoTheAcquire).fixes(cause.FailedRelease),
 	}, missing...)
 }

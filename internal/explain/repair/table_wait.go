@@ -44,10 +44,12 @@ var waitRepairs = []Repair{
 	{
 		"stuck/asleep/notified stuck/asleep/missed-release stuck/asleep/no-retry",
 		[]step{
+			on(onRedis, reconnectToAcquire).showing(connectionLost),
+			given(slowPolling, "The waiter does go on, but too late. Shorten its pause, and limit any backoff."),
+			given(lastFailed, "A request of the call fails or gets no reply, and the call then falls silent. Let a timeout "+
+				"end the wait for each reply. After any error, try again or return that error."),
 			on(onZooKeeper, "Wait in a loop: look again after each event, and at once if the node to watch is already "+
 				"gone."),
-			given(connectionLost, reconnectToAcquire),
-			given(slowPolling, "The waiter does go on, but too late. Shorten its pause, and limit any backoff."),
 			given(polling, "Keep trying in a loop, with pauses of at most the lease, also after an error."),
 			otherwise("Wait in a loop: try again once the subscription is set, after each notification, and after a " +
 				"timeout of at most the key's TTL."),

@@ -31,12 +31,12 @@ func Variants(name string) (all []Variant) {
 		if !cause.Matches(r.under, name) {
 			continue
 		}
-		v := Variant{See: r.flaw.Name, Text: "The fix is that of " + r.flaw.Name + "."}
-		if r.steps != nil {
-			v = r.variants(name)[0]
+		own := r.variants(name)
+		if own == nil {
+			own = []Variant{{See: r.flaw.Name, Text: "The fix is that of " + r.flaw.Name + "."}}
 		}
-		v.When = r.flaw.Headline
-		all = append(all, v)
+		own[0].When = r.flaw.Headline
+		all = append(all, own...)
 	}
 	return append(all, Of(name).variants(name)...)
 }

@@ -91,6 +91,7 @@ var (
 	deadWrites     = cites(cause.WroteInVain, "the client kept writing to a broken connection")
 	hangs          = cites(cause.Hung, "a request had no reply, and its connection was still open")
 	unconnected    = cites(cause.Disconnected, "the client had no working connection")
+	missedLoss     = cites(cause.Missed, "the hold went on after a renewal had found its key gone")
 	unbalanced     = cites(cause.Unbalanced, "a permit was not returned")
 	lateTimeout    = &sign{"late-timeout", "the client gave up a lost request, but late", hungUntilTimeout}
 	renewerEnded   = &sign{"renewer-ended", "no renewer was left after a failed renewal", endedAfterError}
@@ -112,5 +113,7 @@ var (
 	noAcquire      = &sign{"no-fault", "the call sent no request, and no fault came before", skippedAcquire}
 	polling        = &sign{"polls", "no waiter subscribes or blocks", polls}
 	slowPolling    = &sign{"polls-slowly", "the waiter polls, and did try again later", pollsSlowly}
+	failedRenewal  = &sign{"failed-renewal", "a renewal had failed or got no reply", renewalFailed}
+	lastFailed     = &sign{"last-failed", "the last request to a server failed or got no reply", endedInFailure}
 	lostCounter    = &sign{"lost-counter", "the server lost the counter", counterLost}
 )

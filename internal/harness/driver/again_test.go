@@ -31,7 +31,8 @@ func TestRunAgain(t *testing.T) {
 	flags := twoClients(t)
 	for range 2 {
 		out := fail(t, flags)
-		line := regexp.MustCompile(`run it again: go test (?:-race )?-run '\^TestRunAgain\$' \. (.+)`).FindStringSubmatch(out)
+		line := regexp.MustCompile(`run it again: go test (?:-race )?-run '\^TestRunAgain\$' \S+/harness/driver (.+)`).
+			FindStringSubmatch(out)
 		if line == nil || !strings.Contains(out, "Two holders at once") {
 			t.Fatalf("with %s:\n%s", flags, out)
 		}

@@ -2,6 +2,7 @@ package driver
 
 import (
 	"fmt"
+	"runtime/debug"
 	"slices"
 	"strings"
 
@@ -13,7 +14,7 @@ import (
 // command is the command line that runs this test again, with further flags.
 func (tr *trial) command(flags ...string) string {
 	words := slices.Concat([]string{"go", "test"}, locktest.VisibleFlags(),
-		[]string{"-run", campaign.TestPattern(tr.lock.Test), "."}, flags)
+		[]string{"-run", campaign.TestPattern(tr.lock.Test), testedPackage()}, flags)
 	if text := oversleepFlag.String(); text != "" {
 		words = append(words, "-picklock.oversleep="+text)
 	}
@@ -21,6 +22,15 @@ func (tr *trial) command(flags ...string) string {
 		words = append(words, "-picklock.build="+locktest.Plain)
 	}
 	return visible.Shell(words...)
+}
+
+// testedPackage is the import path, which works in any directory of the module. A test of single files has none.
+func testedPackage() string {
+	info, found := debug.ReadBuildInfo()
+	if !found || !strings.HasSuffix(info.Path, ".test") || strings.HasPrefix(info.Path, "command-line-arguments") {
+		return "."
+	}
+	return strings.TrimSuffix(info.Path, ".test")
 }
 
 // seedCommand runs some seeds of a row again. warnings are those that must fail the test, and ignoreKnown is for a

@@ -25,6 +25,8 @@ type failure struct {
 	Scenario string `json:"scenario"`
 	Seed     uint64 `json:"seed"`
 	Case     string `json:"case,omitempty"`
+	// Folded says that it was listed under another defect. It is kept only so that the next run does not call it new.
+	Folded bool `json:"folded,omitempty"`
 }
 
 // failureFile has the failures of one lock.

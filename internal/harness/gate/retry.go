@@ -75,7 +75,7 @@ func (file *failureFile) retry(ctx context.Context, c *campaign.Campaign, report
 		i := slices.IndexFunc(c.Scenarios, func(s *scenarios.Scenario) bool {
 			return s.Word() == f.Scenario && (c.Only[s] == nil || slices.Contains(c.Only[s], file.lock))
 		})
-		if i < 0 || ctx.Err() != nil {
+		if i < 0 || f.Folded || ctx.Err() != nil {
 			continue
 		}
 		if state := file.retryOne(ctx, c, c.Scenarios[i], f); ctx.Err() == nil {
@@ -147,21 +147,21 @@ func (file *failureFile) update(rows []*campaign.Row, defects []decide.Defect) (
 	var now []failure
 	state := Fixed
 	for _, d := range defects {
-		if d.Row.Implementation != file.lock || !d.Shows() || d.Under != "" {
+		if d.Row.Implementation != file.lock || !d.Shows() {
 			continue
 		}
-		now = append(now, failure{d.Name, d.Row.Scenario.Word(), d.Seed, d.Row.CaseOf(d.Seed)})
-		if !slices.ContainsFunc(file.failures, func(f failure) bool { return f.Name == d.Name }) {
+		now = append(now, failure{d.Name, d.Row.Scenario.Word(), d.Seed, d.Row.CaseOf(d.Seed), d.Under != ""})
+		if d.Under == "" && !slices.ContainsFunc(file.failures, func(f failure) bool { return f.Name == d.Name }) {
 			state = Absent
 		}
 	}
 	for _, f := range file.failures {
 		switch {
 		case slices.ContainsFunc(rows, func(row *campaign.Row) bool { return row.Defect(f.Name).Seeds > 0 }):
-		case slices.ContainsFunc(rows, f.retestedBy):
-			gone = append(gone, LastFailure{file.lock, f.Name, state})
-		default:
+		case !slices.ContainsFunc(rows, f.retestedBy):
 			now = append(now, f)
+		case !f.Folded:
+			gone = append(gone, LastFailure{file.lock, f.Name, state})
 		}
 	}
 	return gone, file.save(now)

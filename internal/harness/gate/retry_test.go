@@ -82,3 +82,28 @@ func TestStoredFile(t *testing.T) {
 		}
 	}
 }
+
+func TestFoldedDefectIsNotNew(t *testing.T) {
+	c := campaignOf(t, false)
+	rows, err := c.Run(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defect := func(name, under string) decide.Defect {
+		d := decide.Defect{Row: rows[0], Status: decide.New, Under: under}
+		d.Name, d.Seed = name, 1
+		return d
+	}
+	for remaining, want := range map[string]FailureState{"a/b/folded": Fixed, "a/b/other": Absent} {
+		out := t.TempDir()
+		file, _ := openFailures(out, "a", lock)
+		if _, err := file.update(rows, []decide.Defect{defect("a/b/c", ""), defect("a/b/folded", "a/b/c")}); err != nil {
+			t.Fatal(err)
+		}
+		file, _ = openFailures(out, "a", lock)
+		gone, err := file.update(rows, []decide.Defect{defect(remaining, "")})
+		if err != nil || !slices.Equal(gone, []LastFailure{{lock, "a/b/c", want}}) {
+			t.Errorf("with %s: got %v and %v, want %q", remaining, gone, err, want)
+		}
+	}
+}

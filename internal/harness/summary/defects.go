@@ -3,6 +3,7 @@ package summary
 import (
 	"cmp"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/table"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/repair"
 	"github.com/picklock-dev/picklock/internal/explain/severity"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
@@ -45,15 +47,16 @@ func Defects(all []decide.Defect, rows []*campaign.Row, verbose bool) string {
 			title += "  " + d.Row.Implementation
 		}
 		fmt.Fprintf(&text, "\n%d. %s\n", i+1, visible.Line(title+"  "+About(d)))
-		for _, line := range details(d, under(all, d), verbose) {
+		for _, line := range details(d, verbose) {
 			fmt.Fprintf(&text, "   %s\n", visible.Line(line))
 		}
 		table.Wrap(&text, "   fix: ", "        ", Fix(d))
+		writeConsequences(&text, d, under(all, d), verbose)
 	}
 	return strings.TrimSuffix(text.String(), "\n")
 }
 
-func details(d decide.Defect, consequences []decide.Defect, verbose bool) (lines []string) {
+func details(d decide.Defect, verbose bool) (lines []string) {
 	if line := rating(d); d.Status == decide.Waived {
 		lines = append(lines, fmt.Sprintf("%s (passes: below %s)", line, d.Row.FailOn))
 	} else if line != "" {
@@ -65,8 +68,18 @@ func details(d decide.Defect, consequences []decide.Defect, verbose bool) (lines
 	if verbose {
 		lines = append(lines, bookkeeping(d))
 	}
+	return lines
+}
+
+// writeConsequences lists the defects under one. That its fix removes them is an inference, so each keeps its own.
+func writeConsequences(out io.Writer, d decide.Defect, consequences []decide.Defect, verbose bool) {
+	var lines []string
+	fixes := []string{"", repair.NoFix, Fix(d)}
 	for _, other := range consequences {
 		line := "also shows as " + other.Name
+		if !cause.HasCause(other.Name) {
+			line = "this or another bug shows as " + other.Name
+		}
 		if other.Source != "" && other.Source != d.Source {
 			line += " (" + other.Source + ")"
 		}
@@ -78,9 +91,13 @@ func details(d decide.Defect, consequences []decide.Defect, verbose bool) (lines
 		}
 		if !slices.Contains(lines, line) {
 			lines = append(lines, line)
+			fmt.Fprintf(out, "   %s\n", visible.Line(line))
+		}
+		if fix := Fix(other); !slices.Contains(fixes, fix) {
+			fixes = append(fixes, fix)
+			table.Wrap(out, "      if that remains: ", "      ", fix)
 		}
 	}
-	return lines
 }
 
 func bookkeeping(d decide.Defect) string {
@@ -109,6 +126,8 @@ func Impact(d decide.Defect) string {
 		text += "; a milder effect needs no fault"
 	case d.Needs == accepted.NeedsFault && worst == severity.SevereFault:
 		text += "; a milder effect needs no severe fault"
+	case d.Needs == accepted.NeedsFault && worst == severity.SeveralFaults:
+		text += `, which an entry counts as "a fault"`
 	}
 	return text
 }

@@ -15,7 +15,7 @@ func TestImpactAgreesWithTheEntry(t *testing.T) {
 	d := decide.Defect{Row: &campaign.Row{Scenario: &scenarios.Scenario{}, Implementation: "redis/getset"}}
 	d.Severity = severity.Severity{Effect: severity.Blocked, Needs: severity.SeveralFaults, Fault: "several faults"}
 	for needs, want := range map[string]string{
-		accepted.NeedsFault:   "needs several faults",
+		accepted.NeedsFault:   `needs several faults, which an entry counts as "a fault"`,
 		accepted.NeedsNoFault: "needs several faults; a milder effect needs no fault",
 	} {
 		d.Needs = needs

@@ -23,7 +23,8 @@ func lockKeys(calls *tally.Calls) string {
 	}
 	text := "lock keys: " + cmp.Or(strings.Join(all, ", "), "none known")
 	if calls.ResultInLock {
-		text += "; the job stores data in a lock key after its work, so a lock that is left beside that data goes unnoticed"
+		text += "; a write to a lock key after the work was taken for a result, so a lock that is left beside it goes " +
+			"unnoticed"
 	}
 	return text
 }

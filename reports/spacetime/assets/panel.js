@@ -72,7 +72,7 @@ function fillStory(goTo) {
   }
   html("p", {class: "headline"}, panel, story.headline);
   if (story.rating) html("p", {class: "rating"}, panel, "Level " + story.rating);
-  if (story.conclusion) html("p", {class: "conclusion"}, panel, "Cause: " + story.conclusion);
+  addCause(panel);
   if (story.fix) html("p", {class: "fix"}, panel, "Fix: " + story.fix);
   if (story.source) addSource(panel, story.source);
   if (story.mechanism) html("p", {class: "mechanism"}, panel, "Bug pattern: " + story.mechanism);
@@ -262,4 +262,13 @@ class EventList {
       b.addEventListener("click", () => this.select(row));
     }
   }
+}
+
+function addCause(parent) {
+  if (!story.conclusion) return;
+  const headline = story.facts ? story.flaw ?? "what the run shows" : story.conclusion;
+  html("p", {class: "conclusion"}, parent, "Cause: " + headline);
+  if (!story.facts) return;
+  const list = html("ul", {class: "cause-facts"}, parent);
+  for (const fact of story.facts) html("li", {}, list, fact);
 }

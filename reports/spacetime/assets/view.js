@@ -540,7 +540,7 @@ function beforePrint() {
   if (!story) return;
   const list = html("ol", {}, box);
   for (const step of steps) html("li", {}, list, `${seconds(step.time)}  ${step.who}  ${step.text}  ${step.source?.place ?? ""}`);
-  html("p", {}, box, story.conclusion);
+  addCause(box);
 }
 
 // --- Beginning ---

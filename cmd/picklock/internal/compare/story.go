@@ -104,6 +104,14 @@ func (r *tracedRun) story(x explanation) story.Story {
 	if x.behind != nil {
 		behind := r.story(*x.behind)
 		s.Conclusion = "the write follows from the overlap that began at " + quantity.Seconds(x.behind.anomaly.From)
+		s.Flaw, s.Facts = "", nil
+		if behind.Flaw != "" {
+			s.Flaw = s.Conclusion + ", in which " + behind.Flaw
+			for _, f := range behind.Facts {
+				f.Step = 0 // it is a step of the other story
+				s.Facts = append(s.Facts, f)
+			}
+		}
 		if behind.Conclusion != "" {
 			s.Conclusion += ", in which " + behind.Conclusion
 		}

@@ -1,0 +1,53 @@
+// Package terms explains the words of the gate's output that name no defect or warning.
+package terms
+
+import (
+	_ "embed"
+	"strings"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/explain/repair"
+)
+
+// Term is a word with one of its meanings.
+type Term struct {
+	// Names has the word and its other forms.
+	Names   []string
+	Meaning string
+}
+
+// Each line has names, a tab and a meaning. A test writes conditions.tsv from the tables in docs/internals/cases.md.
+var (
+	//go:embed words.tsv
+	words string
+	//go:embed conditions.tsv
+	conditions string
+)
+
+// All lists the terms. A name can occur in several.
+func All() (all []Term) {
+	for line := range strings.Lines(words + conditions) {
+		names, meaning, _ := strings.Cut(strings.TrimSpace(line), "\t")
+		all = append(all, Term{strings.Split(names, ", "), meaning})
+	}
+	race := "A race between the threads of one process. " + repair.ThreadRace().Text
+	all = append(all, Term{[]string{"thread-race"}, race})
+	for _, p := range append(checker.Properties(), checker.Liveness) {
+		all = append(all, Term{[]string{string(p)}, "A property that picklock checks: " + p.About() + "."})
+	}
+	for _, l := range checker.Limitations() {
+		all = append(all, Term{[]string{l.Name}, "A limitation, which excuses an overlap: " + l.Text + "."})
+	}
+	return all
+}
+
+// Is reports whether a word names the term. A plural counts, and a hyphen is the same as a space.
+func (t Term) Is(word string) bool {
+	word = strings.ReplaceAll(word, "-", " ")
+	for _, name := range t.Names {
+		if name = strings.ReplaceAll(name, "-", " "); word == name || word == name+"s" {
+			return true
+		}
+	}
+	return false
+}

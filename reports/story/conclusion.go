@@ -1,0 +1,148 @@
+package story
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+)
+
+// Fact is one recorded fact of a cause.
+type Fact struct {
+	Text string
+	// Step is the number of the step that says the same; 0 if none does.
+	Step int
+	// Deciding says that a short cause has it. No step says what such a fact does.
+	Deciding bool
+}
+
+const (
+	mostDecidingFacts = 3
+	// factsOnly is the headline of a cause without a flaw.
+	factsOnly = "what the run shows"
+)
+
+// The facts that only say what a request or a server did, and those that only say that an event happened. The others
+// relate events, or say what did not happen.
+var (
+	ofEntry = []cause.Fact{
+		cause.Wrote, cause.Deleted, cause.Changed, cause.TTLSet, cause.Expired, cause.SessionExpired, cause.Gone,
+		cause.Replied, cause.Unsuccessful, cause.Read, cause.LostRace, cause.Notified, cause.Listened, cause.LetGo,
+		cause.Renewed, cause.NextRenewal,
+	}
+	ofEvent = []cause.Fact{
+		cause.Fault, cause.Returned, cause.Faulted, cause.Preceded, cause.Acquired, cause.Interrupted, cause.Unnoticed,
+		cause.Crashed, cause.LossSignal, cause.Token, cause.Worked, cause.WorkEnded, cause.CallEnded, cause.DidDuty,
+		cause.LateDuty, cause.Stopped, cause.Broken,
+	}
+)
+
+// weights put some facts before the others in a short cause, and some behind them. Other facts refer to the key of
+// Stayed as "it".
+var weights = map[cause.Fact]int{
+	cause.NeedsClock: 1, cause.Preempted: 1, cause.Declined: 1, cause.Starved: 1, cause.Held: 1, cause.Silent: 1,
+	cause.NoRenewal: 1, cause.Stayed: 2, cause.Fault: -1, cause.WaitsAt: -1, cause.RenewalPeriod: -1, cause.LeaseRan: -1,
+}
+
+// partsOf returns the headline of a cause and the clauses to word. The violation says all about an abort.
+func partsOf(c cause.Cause) (headline string, clauses []cause.Clause) {
+	aborted := slices.ContainsFunc(c.Clauses, func(x cause.Clause) bool { return x.Fact == cause.Aborted })
+	var preemptions []cause.Clause
+	for _, clause := range c.Clauses {
+		if clause.Fact == cause.Preempted {
+			preemptions = append(preemptions, clause)
+		} else if !aborted {
+			clauses = append(clauses, clause)
+		}
+	}
+	if !aborted {
+		headline = c.Headline()
+	}
+	return headline, slices.Concat(clauses, c.FlawClauses, preemptions)
+}
+
+// facts words clauses, and chooses the deciding ones.
+func (d *dataLog) facts(clauses []cause.Clause, steps []ranked) (facts []Fact) {
+	var candidates []int
+	weight := map[int]int{}
+	add := func(f Fact, kind cause.Fact) {
+		if slices.Contains(facts, f) {
+			return
+		}
+		if f.Step == 0 {
+			candidates = append(candidates, len(facts))
+			weight[len(facts)] = weights[kind]
+		}
+		facts = append(facts, f)
+	}
+	for i, clause := range clauses {
+		add(Fact{Text: wording{d, clause}.text(), Step: stepOf(clause, steps)}, clause.Fact)
+		if i == len(clauses)-1 && clause.Fact == cause.Preempted {
+			add(Fact{Text: "without preemption the run passes"}, cause.Preempted)
+		}
+	}
+	slices.SortStableFunc(candidates, func(a, b int) int { return weight[b] - weight[a] })
+	for _, i := range candidates[:min(len(candidates), mostDecidingFacts)] {
+		facts[i].Deciding = true
+	}
+	return facts
+}
+
+// stepOf is the number of the step that a clause would repeat; 0 if there is none.
+func stepOf(c cause.Clause, steps []ranked) int {
+	isAccess := c.Fact == cause.DataRead || c.Fact == cause.DataWrite
+	for i := range steps {
+		s := &steps[i]
+		if (isAccess || slices.Contains(ofEntry, c.Fact)) && slices.Contains(s.entries, c.Request) {
+			return s.Number
+		}
+		if (isAccess && c.Request == nil || slices.Contains(ofEvent, c.Fact)) &&
+			(s.Event == c.Event.Index || s.returned == c.Event.Index) {
+			return s.Number
+		}
+		if c.Fact == cause.Crashed && s.fault && s.Time == c.Event.Time && s.Who == c.Event.Node {
+			return s.Number
+		}
+	}
+	return 0
+}
+
+// joinedCause is the headline and all facts in one sentence.
+func (s Story) joinedCause() string {
+	var texts []string
+	for _, f := range s.Facts {
+		texts = append(texts, f.Text)
+	}
+	if s.Flaw == "" {
+		return strings.Join(texts, "; ")
+	}
+	return s.Flaw + ": " + strings.Join(texts, "; ")
+}
+
+// shortCause has the deciding facts. Its headline cites the steps that show others.
+func (s Story) shortCause() (headline string, deciding []Fact) {
+	var steps []int
+	for _, f := range s.Facts {
+		if f.Deciding {
+			deciding = append(deciding, f)
+		} else if f.Step > 0 {
+			steps = append(steps, f.Step)
+		}
+	}
+	slices.Sort(steps)
+	var numbers []string
+	for _, n := range slices.Compact(steps) {
+		numbers = append(numbers, strconv.Itoa(n))
+	}
+	headline = cmp.Or(s.Flaw, factsOnly)
+	switch len(numbers) {
+	case 0:
+		return headline, deciding
+	case 1:
+		return headline + " (step " + numbers[0] + ")", deciding
+	}
+	return headline + " (steps " + quantity.List(numbers) + ")", deciding
+}
