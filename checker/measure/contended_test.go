@@ -9,9 +9,8 @@ import (
 	"github.com/picklock-dev/picklock/checker/measure"
 )
 
-// TestContended measures a history that was written by hand: what came before the first release and after the last
-// grant is not counted as the cost of a handoff.
-func TestContended(t *testing.T) {
+// TestRequestsCoverTheSpan has requests during the first hold and the last, and one after the span.
+func TestRequestsCoverTheSpan(t *testing.T) {
 	request := func(command string) history.Event {
 		return history.Event{Process: history.ProcessServer, Type: history.Info, F: history.Request, Command: command}
 	}
@@ -25,7 +24,7 @@ func TestContended(t *testing.T) {
 		call(1, history.Invoke, history.Release), request("delete"), request("event"), request("event"),
 		call(1, history.OK, history.Release), request("create"), call(2, history.OK, history.Acquire),
 		call(2, history.Invoke, history.Release), call(2, history.OK, history.Release), call(3, history.OK, history.Acquire),
-		request("create"), request("event"), call(3, history.Invoke, history.Release), call(3, history.OK, history.Release),
+		request("create"), request("event"), call(3, history.Invoke, history.Release), request("delete"),
 	} {
 		e.Index, e.Time, e.Key = int64(i+1), time.Duration(i+1)*time.Millisecond, "/lock"
 		h.Events = append(h.Events, e)
@@ -34,7 +33,7 @@ func TestContended(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s := run.Summary(); s.Handed != 2 || s.Requests != 2 || s.WakeUps != 2 {
-		t.Errorf("%d handoffs with %d requests and %d wake-ups, want 2 of each", s.Handed, s.Requests, s.WakeUps)
+	if s := run.Summary(); s.Handed != 3 || s.Requests != 4 || s.WakeUps != 4 {
+		t.Errorf("%d grants with %d requests and %d wake-ups, want 3, 4 and 4", s.Handed, s.Requests, s.WakeUps)
 	}
 }

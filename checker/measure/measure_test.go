@@ -209,9 +209,10 @@ func naiveHandOvers(r *Run, lock string) []int64 {
 		}
 		waits := false
 		for _, c := range r.Calls {
-			waits = waits || c.Waits() && c.Key == lock && c.Time <= end && end < c.Time+c.Took
+			waits = waits || c.Waits() && c.Key == lock && c.Time <= end && max(end+1, h.Start) <= c.Time+c.Took
 		}
-		if len(before) > 0 && h.Start >= end && waits {
+		resumed := slices.ContainsFunc(before, func(b checker.Claim) bool { return b.Acquire == h.Acquire })
+		if len(before) > 0 && h.Start >= end && waits && !resumed {
 			all = append(all, int64(h.Start-end))
 		}
 		before = append(before, h)

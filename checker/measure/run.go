@@ -33,13 +33,17 @@ type Call struct {
 	Outcome        Outcome
 	Took           time.Duration // to its return, or to the end of the caller or of the run
 	begin, end     int           // positions of events; end is checker.None if it lasted as long as the run
+	neverWaits     bool          // it is a job's call that was skipped, or the whole life of a leader loop
 }
 
 // Acquires reports whether it asks for a lock.
 func (c *Call) Acquires() bool { return c.F == history.Acquire || c.F == history.TryAcquire }
 
-// Waits reports whether it is an acquire that waits for its turn. One attempt that is refused at once does not.
-func (c *Call) Waits() bool { return c.F == history.Acquire || c.F == history.TryAcquire && c.Wait > 0 }
+// Waits reports whether it is an acquire that waits for its turn. One attempt that is refused at once does not, and
+// neither does a leader loop, or a job's call that returns without work.
+func (c *Call) Waits() bool {
+	return !c.neverWaits && (c.F == history.Acquire || c.F == history.TryAcquire && c.Wait > 0)
+}
 
 // Run is what has been collected of one history.
 type Run struct {
@@ -99,6 +103,7 @@ func OfClaims(tl *checker.Timeline) (*Run, error) {
 		if c.end != checker.None {
 			c.Took = tl.Events[c.end].Time - c.Time
 		}
+		c.neverWaits = tl.Header.Loop != nil || tl.Header.Job != nil && c.Outcome == Refused
 		r.Calls = append(r.Calls, c)
 	}
 	return r, nil
@@ -116,28 +121,6 @@ func (c *Call) outcome(answer *history.Event, began map[int64]bool) Outcome {
 	return Done
 }
 
-// Waits is how long those waited who got a lock.
-func (r *Run) Waits() Distribution {
-	var all Distribution
-	for i := range r.Calls {
-		if c := &r.Calls[i]; c.Outcome == Done && c.Acquires() {
-			all = append(all, int64(c.Took))
-		}
-	}
-	return Merge(all)
-}
-
-// Unfinished is how long those had waited who gave up, failed, crashed or were still waiting at the end.
-func (r *Run) Unfinished() Distribution {
-	var all Distribution
-	for i := range r.Calls {
-		if c := &r.Calls[i]; c.Waits() && c.Outcome != Done && c.Outcome != Reentered {
-			all = append(all, int64(c.Took))
-		}
-	}
-	return Merge(all)
-}
-
 // Queue has for each event how many waited for any of the locks after it.
 func (r *Run) Queue() []int {
 	waiting := make([]int, len(r.Events))
@@ -153,40 +136,6 @@ func (r *Run) Queue() []int {
 		waiting[i] += waiting[i-1]
 	}
 	return waiting
-}
-
-// HandOverTimes is how long handoffs took: from the end of a hold to the start of the next, if somebody waited at that
-// end. Where the next hold began before the last one had ended, nothing was handed over.
-func (r *Run) HandOverTimes() Distribution {
-	var all Distribution
-	var waited func(time.Duration) bool
-	end := time.Duration(-1)
-	for i := range r.Holds {
-		h := &r.Holds[i]
-		if i == 0 || h.Lock != r.Holds[i-1].Lock {
-			waited, end = r.waited(h.Lock), -1
-		}
-		if end >= 0 && h.Start >= end && waited(end) {
-			all = append(all, int64(h.Start-end))
-		}
-		end = max(end, h.End)
-	}
-	return Merge(all)
-}
-
-// waited makes a function that reports whether somebody waited for a lock at an instant. It must be asked for instants
-// that do not go back.
-func (r *Run) waited(lock string) func(at time.Duration) bool {
-	next := 0
-	var until time.Duration = -1 // the latest end of a wait that began so far
-	return func(at time.Duration) bool {
-		for ; next < len(r.Calls) && r.Calls[next].Time <= at; next++ {
-			if c := &r.Calls[next]; c.Waits() && c.Key == lock {
-				until = max(until, c.Time+c.Took)
-			}
-		}
-		return until > at
-	}
 }
 
 // Overlaps is how long each stretch lasted in which a lock had holders that exclude each other. In a measurement of a

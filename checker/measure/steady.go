@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"time"
-
-	"github.com/picklock-dev/picklock/checker"
 )
 
 // FairnessGrants is the number of grants per client over which the fairness of a steady state is measured. Jain's index
@@ -37,16 +35,8 @@ func (r *Run) SteadyState() *Summary {
 	if n := len(grants) / warmUpShare; n > 0 {
 		from, grants = grants[n-1].Time+grants[n-1].Took, grants[n:]
 	}
-	window := *r
-	inWarmUp := func(c Call) bool { return c.Time < from && c.Outcome != Open }
-	window.Calls = slices.DeleteFunc(slices.Clone(r.Calls), inWarmUp)
-	window.Holds = slices.DeleteFunc(slices.Clone(r.Holds), func(h checker.Claim) bool { return h.Start < from })
-	s := window.Summary()
-	window.Calls = r.Calls // those that began earlier wait too
-	s.HandOverTimes, s.MostWaiting = window.HandOverTimes(), slices.Max(append(r.Queue(), 0))
-	s.Steady, s.Span, s.Got, s.Handed = true, r.End-from, len(grants), len(grants)
-	s.Requests, s.WakeUps = within(r.Requests, from, r.End), within(r.WakeUps, from, r.End)
-	s.Busy = r.busiest(from, r.End)
+	s := r.summaryOf(from, r.End)
+	s.Steady, s.Got, s.Handed = true, len(grants), len(grants)
 	s.JainGrants = blockFairness(grants, clients)
 	s.Starved = r.waitingThroughout(from, len(grants))
 	s.Window = &Window{Rounds: len(grants) / max(len(clients), 1)}

@@ -34,8 +34,7 @@ type Summary struct {
 	// and how long each held it. In parts per million: 1,000,000 is even.
 	JainGrants int64 `json:"jain_grants"`
 	JainHeld   int64 `json:"jain_held"`
-	// Handed, Requests and WakeUps are counted while the lock was contended: from the end of the first hold to the
-	// beginning of the last. Handed counts the holds that began in that time.
+	// Handed counts the grants, Requests what the servers executed and WakeUps their notifications, all within the Span.
 	Handed   int `json:"handed"`
 	Requests int `json:"requests"`
 	WakeUps  int `json:"wake_ups"`
@@ -50,56 +49,90 @@ type Summary struct {
 	Steady bool `json:"steady,omitzero"`
 	// Window is nil unless Steady is set.
 	Window *Window `json:"window,omitempty"`
+	// Readers and Writers divide the waits. They are nil unless some client asked as a reader.
+	Readers *Waiting `json:"readers,omitempty"`
+	Writers *Waiting `json:"writers,omitempty"`
+	// Loop is nil except for a leader loop. That has no grants and no waits, so of the other figures only Span, Busy,
+	// Requests and WakeUps apply to it.
+	Loop *Leadership `json:"loop,omitempty"`
 }
 
 // Summary takes the figures of the run.
 func (r *Run) Summary() *Summary {
-	s := &Summary{
-		Waits: r.Waits(), HandOverTimes: r.HandOverTimes(), Overlaps: r.Overlaps(), Overtakes: r.Overtakes(),
-		MostWaiting: slices.Max(append(r.Queue(), 0)), Unfinished: r.Unfinished(), MostHolders: r.mostHolders(),
-	}
-	counts := [...]*int{
-		Done: &s.Got, Reentered: &s.Reentered, Refused: &s.Refused, Unknown: &s.Unknown, Open: &s.Open,
-	}
-	first, last := r.End, time.Duration(0)
-	grants, held := map[string]int64{}, map[string]int64{} // by machine
+	first, last, firstEnd := r.End, time.Duration(0), r.End
 	for i := range r.Calls {
 		if c := &r.Calls[i]; c.Acquires() {
 			first, last = min(first, c.Time), max(last, c.Time+c.Took)
-			*counts[c.Outcome]++
+		}
+	}
+	for i := range r.Holds {
+		last, firstEnd = max(last, r.Holds[i].End), min(firstEnd, r.Holds[i].End)
+	}
+	s := r.summaryOf(first, last)
+	later := 0
+	for i := range r.Calls {
+		if c := &r.Calls[i]; c.Acquires() && c.Outcome == Done && c.Time+c.Took >= firstEnd {
+			later++
+		}
+	}
+	s.Starved = r.waitingThroughout(firstEnd, later)
+	return s
+}
+
+// summaryOf takes the figures of a span. Its calls are those that began in it or never returned. Overlaps are those of
+// the whole run, like the verdicts.
+func (r *Run) summaryOf(from, to time.Duration) *Summary {
+	s := &Summary{
+		Span: max(to-from, 0), Busy: r.busiest(from, to), Requests: within(r.Requests, from, to),
+		WakeUps: within(r.WakeUps, from, to),
+	}
+	if r.Header.Loop != nil {
+		s.Loop = r.leadership(to)
+		return s
+	}
+	s.HandOverTimes, s.Overlaps, s.MostHolders = r.handoffsAfter(from), r.Overlaps(), r.mostHolders()
+	for i, waiting := range r.Queue() {
+		if r.Events[i].Time >= from {
+			s.MostWaiting = max(s.MostWaiting, waiting)
+		}
+	}
+	s.JainGrants, s.JainHeld = r.fairness(from)
+	span := *r
+	span.Calls = slices.DeleteFunc(slices.Clone(r.Calls), func(c Call) bool {
+		return !c.Acquires() || c.Time < from && c.Outcome != Open
+	})
+	counts := [...]*int{
+		Done: &s.Got, Reentered: &s.Reentered, Refused: &s.Refused, Unknown: &s.Unknown, Open: &s.Open,
+	}
+	for i := range span.Calls {
+		*counts[span.Calls[i].Outcome]++
+	}
+	all := span.waiting(anyCall)
+	s.Handed, s.Waits, s.Unfinished, s.Overtakes = s.Got, all.Granted, all.Unfinished, span.Overtakes()
+	if slices.ContainsFunc(span.Calls, func(c Call) bool { return c.Read }) {
+		s.Readers = span.waiting(func(c *Call) bool { return c.Read })
+		s.Writers = span.waiting(func(c *Call) bool { return !c.Read })
+	}
+	return s
+}
+
+// fairness is Jain's index of the grants and of the holding times from an instant on, by machine.
+func (r *Run) fairness(from time.Duration) (ofGrants, ofHeld int64) {
+	grants, held := map[string]int64{}, map[string]int64{}
+	for i := range r.Calls {
+		if c := &r.Calls[i]; c.Acquires() {
 			machine := cmp.Or(c.Node, r.Name(c.Process)) // other tools record no machines
-			grants[machine] += map[bool]int64{true: 1}[c.Outcome == Done]
+			grants[machine] += map[bool]int64{true: 1}[c.Outcome == Done && c.Time+c.Took >= from]
 			held[machine] += 0
 		}
 	}
 	for i := range r.Holds {
-		h := &r.Holds[i]
-		last = max(last, h.End)
-		held[cmp.Or(h.Node, r.Name(h.Process))] += int64(h.End - h.Start)
-	}
-	s.Span, s.Busy = max(last-first, 0), r.busiest(first, last)
-	// order-free: the index is the same in any order
-	s.JainGrants, s.JainHeld = jain(slices.Collect(maps.Values(grants))), jain(slices.Collect(maps.Values(held)))
-	s.contended(r)
-	return s
-}
-
-// contended counts what the server was asked between the first hold and the last.
-func (s *Summary) contended(r *Run) {
-	if len(r.Holds) < 2 {
-		return
-	}
-	from, to := r.Holds[0].End, r.Holds[0].Start
-	for i := range r.Holds {
-		from, to = min(from, r.Holds[i].End), max(to, r.Holds[i].Start)
-	}
-	for i := range r.Holds {
-		if from <= r.Holds[i].Start {
-			s.Handed++
+		if h := &r.Holds[i]; h.Start >= from {
+			held[cmp.Or(h.Node, r.Name(h.Process))] += int64(h.End - h.Start)
 		}
 	}
-	s.Requests, s.WakeUps = within(r.Requests, from, to), within(r.WakeUps, from, to)
-	s.Starved = r.waitingThroughout(from, s.Handed)
+	// order-free: the index is the same in any order
+	return jain(slices.Collect(maps.Values(grants))), jain(slices.Collect(maps.Values(held)))
 }
 
 // waitingThroughout counts the calls that waited from a time to the end of the run, in which there were so many grants.

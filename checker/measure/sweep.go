@@ -48,6 +48,8 @@ type SweepRun struct {
 	GateView bool
 	// TableResults says that Shown has the five results of the table of "picklock compare"; see StaleWrite.
 	TableResults bool
+	// ScenarioText is the scenario as it was run, with the varied values. With Seed, it repeats the run.
+	ScenarioText string
 }
 
 // Workload is what the clients of a run do, as far as a comparison of locks depends on it.

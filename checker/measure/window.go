@@ -1,10 +1,6 @@
 package measure
 
-import (
-	"cmp"
-	"slices"
-	"time"
-)
+import "time"
 
 // Window has what is needed to check that a steady state was measured for long enough.
 type Window struct {
@@ -33,29 +29,19 @@ const (
 
 // littlesLaw returns Window.Queued and Window.Waited for the time after from.
 func (r *Run) littlesLaw(from time.Duration) (queued, waited time.Duration) {
-	var begun []*Call
+	var ended, open Distribution
 	for i := range r.Calls {
-		if c := &r.Calls[i]; c.Acquires() {
-			queued += max(c.Time+c.Took-max(c.Time, from), 0)
-			if c.Time >= from {
-				begun = append(begun, c)
-			}
+		c := &r.Calls[i]
+		if !c.Acquires() {
+			continue
+		}
+		queued += max(c.Time+c.Took-max(c.Time, from), 0)
+		if c.Time >= from && c.Outcome == Open {
+			open = append(open, int64(c.Took))
+		} else if c.Time >= from {
+			ended = append(ended, int64(c.Took))
 		}
 	}
-	return queued, time.Duration(len(begun)) * meanDuration(begun)
-}
-
-// meanDuration is the area under the Kaplan-Meier curve of calls, of which the open ones are censored. It sorts them.
-func meanDuration(calls []*Call) (mean time.Duration) {
-	slices.SortStableFunc(calls, func(a, b *Call) int { return cmp.Compare(a.Took, b.Took) })
-	const whole = 1 << 30
-	surviving, before := time.Duration(whole), time.Duration(0)
-	for i, c := range calls {
-		step := c.Took - before
-		mean += step/whole*surviving + step%whole*surviving/whole
-		if before = c.Took; c.Outcome != Open {
-			surviving -= surviving / time.Duration(len(calls)-i)
-		}
-	}
-	return mean
+	mean, _ := (&Waiting{Merge(ended), Merge(open)}).Mean()
+	return queued, time.Duration(len(ended)+len(open)) * mean
 }

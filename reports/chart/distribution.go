@@ -222,7 +222,7 @@ func handoffRows(all []pooled) [][]string {
 	for _, d := range all {
 		row := []string{d.name, strconv.Itoa(d.n)}
 		for _, q := range slices.Concat([]int{0}, handoffPercentiles, []int{1000}) {
-			row = append(row, secondsOf(d.Quantile(q)))
+			row = append(row, ifKnown(secondsOf(d.Quantile(q)), d.n > 0))
 		}
 		row = append(row, strconv.Itoa(d.runs))
 		for _, q := range handoffPercentiles {

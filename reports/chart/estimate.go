@@ -9,6 +9,7 @@ type estimate struct {
 	value           float64
 	low, high       float64 // its 95 % confidence interval; the value where there is none
 	least, greatest float64 // over seeds
+	noRange         bool    // those two were not saved
 	atLeast         bool    // the true value is beyond what was observed
 	runs            int     // that it rests on
 }

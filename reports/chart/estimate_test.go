@@ -46,7 +46,7 @@ func TestSavedSweepDrawsTheSame(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, kind := range SweepKinds() {
+	for _, kind := range mutexKinds() {
 		want, err := totals.Draw(kind)
 		got, again := read.Draw(kind)
 		if err != nil || again != nil {

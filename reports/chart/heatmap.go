@@ -125,7 +125,8 @@ func (h heat) draw(s *sweep, scale *colorBar) *Figure {
 	f := &Figure{
 		title: scale.name, scale: scale, caption: h.note(s) + "Scenario " + s.first.Scenario + ".",
 		x: ordinalAxis(s.valueLabels(s.first.Quantity, s.values)), y: ordinalAxis(s.valueLabels(second, rows)),
-		rows: [][]string{{"implementation", s.first.Quantity, second, h.kind.column, "ci_low", "ci_high", "runs"}},
+		rows: [][]string{append(
+			[]string{"implementation", s.first.Quantity, second, h.kind.column, "ci_low", "ci_high", "runs"}, variedColumns...)},
 	}
 	fewer, intervals := 0, false
 	for _, c := range s.cells {
@@ -141,7 +142,7 @@ func (h heat) draw(s *sweep, scale *colorBar) *Figure {
 		intervals = intervals || h.kind.quantile > 0 && e.low < e.high
 		f.series = append(f.series, scale.cell(at, e.value, h.texts(c, e, s.full)))
 		f.rows = append(f.rows, slices.Concat([]string{lock, c.Value, rows[row].text}, decimalsOf(e.value, e.low, e.high),
-			[]string{strconv.Itoa(e.runs)}))
+			[]string{strconv.Itoa(e.runs)}, variedCells(c.Value, c.Besides)))
 	}
 	f.fitRows(len(rows))
 	missing := len(rows)*len(s.values) - len(f.series)

@@ -235,7 +235,7 @@ func TestHostileNames(t *testing.T) {
 		for i := range sweep {
 			sweep[i].Scenario, sweep[i].Knobs = name, name
 		}
-		for _, kind := range SweepKinds() {
+		for _, kind := range mutexKinds() {
 			f, err := DrawSweep(kind, sweep)
 			if err != nil {
 				t.Fatal(err)

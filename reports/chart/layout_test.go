@@ -28,7 +28,7 @@ func everyFigure(t *testing.T) map[string]*Figure {
 		}
 	}
 	totals := totalsOf(sweepOf(t))
-	for _, kind := range SweepKinds() {
+	for _, kind := range mutexKinds() {
 		add("sweep " + kind)(totals.Draw(kind))
 	}
 	totals.Labels = map[string]string{"clients": strings.Repeat("a long label ", 9)}
@@ -199,7 +199,7 @@ func TestLayoutWithOneLockAndWithSix(t *testing.T) {
 	for _, locks := range [][]string{sixLocks[:1], sixLocks} {
 		name := func(kind string) string { return fmt.Sprintf("%s of %d", kind, len(locks)) }
 		totals := crowdedSweep(t, locks, "")
-		for _, kind := range SweepKinds() {
+		for _, kind := range mutexKinds() {
 			checkInPrint(t, name("sweep "+kind), drawnKind(t, kind, totals))
 		}
 		var busyRuns, races []Sample

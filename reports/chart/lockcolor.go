@@ -69,4 +69,16 @@ func tint(c color.NRGBA, i, n int) color.NRGBA {
 	return color.NRGBA{R: dim(c.R), G: dim(c.G), B: dim(c.B), A: 255}
 }
 
+// legible darkens a line's colour until small text can be read in it.
+func legible(c color.Color) color.Color {
+	const lightest = 100
+	has := brightness(c)
+	if has <= lightest {
+		return c
+	}
+	full := color.NRGBAModel.Convert(c).(color.NRGBA)
+	dim := func(x uint8) uint8 { return uint8(int(x) * lightest / has) }
+	return color.NRGBA{R: dim(full.R), G: dim(full.G), B: dim(full.B), A: 255}
+}
+
 func brightness(c color.Color) int { return int(color.GrayModel.Convert(c).(color.Gray).Y) }

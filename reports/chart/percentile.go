@@ -2,6 +2,8 @@ package chart
 
 import (
 	"math"
+	"strconv"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
@@ -51,6 +53,24 @@ func (c *sweepCell) addBatch(m *measure.Summary) {
 	c.waitBatches.add(c.Measured-1, m.Waits, m.Unfinished)
 	c.handoffBatches.add(c.Measured-1, m.HandOverTimes, nil)
 	c.WaitFactors, c.HandoffFactors = nil, nil
+}
+
+// percentileKey names among a cell's Figures the percentile of the waits of single runs.
+func percentileKey(thousandths int) string { return "wait-p" + strconv.Itoa(thousandths/10) }
+
+// addPercentiles adds those of a run, which give the range over seeds.
+func (c *sweepCell) addPercentiles(m *measure.Summary) {
+	if len(m.Waits)+len(m.Unfinished) == 0 {
+		return
+	}
+	var finished, unfinished histogram
+	finished.addAll(m.Waits)
+	unfinished.addAll(m.Unfinished)
+	for _, thousandths := range summaryPercentiles {
+		ns, _ := percentile(&finished, &unfinished, thousandths)
+		key := percentileKey(thousandths)
+		c.Figures[key] = c.Figures[key].with(time.Duration(ns).Seconds())
+	}
 }
 
 // waitFactors is nil if the cell was read from a file without intervals.

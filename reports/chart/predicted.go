@@ -108,7 +108,7 @@ func (s *sweep) addPredictions(l *lines) {
 			for _, v := range s.values {
 				name := strings.TrimSuffix(drawn.name+", "+s.besidesLabel(besides), ", ")
 				value := decimalsOf(at(numberOf(v.text)))[0]
-				l.rows = append(l.rows, []string{name, v.text, "predicted", value, "", "", "", "", ""})
+				l.rows = append(l.rows, []string{name, v.text, "predicted", value, "", "", "", "", "", numberCell(v.text)})
 			}
 		}
 		l.predicted = append(l.predicted, drawn)

@@ -47,7 +47,7 @@ func TestSeverityAndUnknownRuns(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if row := f.rows[1]; len(f.rows) != 2 || !slices.Equal([]string{row[1], row[3], row[len(row)-1]}, want) {
+		if row := f.rows[1]; len(f.rows) != 2 || !slices.Equal([]string{row[1], row[3], row[8]}, want) {
 			t.Errorf("%s has the rows %q, want one with %q", kind, f.rows, want)
 		}
 		if !strings.Contains(f.caption, "Faults: c1 crashes at 1 s.") {

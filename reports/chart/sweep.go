@@ -32,8 +32,10 @@ type sweepKind struct {
 	none string
 	// having is what a run needs in order to have a value, where many runs lack it.
 	having string
-	// greatest says that it shows the greatest value of the quantity alone.
-	greatest bool
+	// heaviest says that it shows the value of the quantity with the heaviest load alone.
+	heaviest bool
+	// subjects says what it applies to.
+	subjects subjects
 	// share says that its values lie between 0 and 1 whatever the load.
 	share bool
 	// simulated says that it is not measured on a real server.
@@ -42,7 +44,31 @@ type sweepKind struct {
 	ofViolations bool
 }
 
+// subjects says whether a figure is one of grants and waits, of leader loops, which have neither, or of both.
+type subjects int
+
 const (
+	locksAndJobs subjects = iota
+	loopsOnly
+	anySubject
+)
+
+// refusal says why a figure does not apply to a subject; "" if it does.
+func (s subjects) refusal(isLoop bool) string {
+	switch {
+	case s == locksAndJobs && isLoop:
+		return "a leader loop has no grants and no waits"
+	case s == loopsOnly && !isLoop:
+		return "it is for leader loops"
+	}
+	return ""
+}
+
+const (
+	leaderlessKind  = "leaderless"
+	meanWaitKind    = "wait-mean"
+	readersKind     = "wait-readers"
+	writersKind     = "wait-writers"
 	throughputKind  = "throughput"
 	requestsKind    = "requests"
 	utilizationKind = "utilization"
@@ -59,6 +85,26 @@ func waitAxis(name string) axis {
 
 var medianAxis, tailAxis = waitAxis("median wait"), waitAxis("99th percentile of wait")
 
+// meanWait is a kind of plot of the mean of some waits.
+func meanWait(name, whose, none string, of func(*measure.Summary) *measure.Waiting) sweepKind {
+	return sweepKind{
+		name: name, title: "Mean wait" + whose, y: waitAxis("mean wait" + whose), column: "wait_s", none: none,
+		note: "An unfinished wait counts for as long as it lasted (Kaplan-Meier estimate), so a run's mean is too low if " +
+			"its longest wait is unfinished. ",
+		ofRun: func(m *measure.Summary) (float64, bool) {
+			mean, known := of(m).Mean()
+			return mean.Seconds(), known
+		},
+	}
+}
+
+func allWaits(m *measure.Summary) *measure.Waiting {
+	return &measure.Waiting{Granted: m.Waits, Unfinished: m.Unfinished}
+}
+
+func readers(m *measure.Summary) *measure.Waiting { return m.Readers }
+func writers(m *measure.Summary) *measure.Waiting { return m.Writers }
+
 var sweepKinds = []sweepKind{
 	{
 		name: throughputKind, title: "Throughput", y: axis{label: "grants per second", ticks: decimals},
@@ -74,12 +120,11 @@ var sweepKinds = []sweepKind{
 		name: "wait-p99-throughput", title: "99th percentile of the wait against throughput", y: tailAxis,
 		quantile: 990, draw: againstThroughput,
 	},
-	{name: "wait-cdf", greatest: true, simulated: true, draw: waitDistribution},
-	{name: "handoff", greatest: true, simulated: true, draw: handoffDistribution},
+	{name: "wait-cdf", heaviest: true, simulated: true, draw: waitDistribution},
+	{name: "handoff", heaviest: true, simulated: true, draw: handoffDistribution},
 	{
 		name: requestsKind, title: "Server requests per grant", column: "requests_per_grant",
-		y:    axis{label: "requests per grant", logarithmic: true, ticks: logarithmicTicks(countLabel)},
-		note: "Counted while the lock is contended; a run without a grant and a request in that time has no value. ",
+		y: axis{label: "requests per grant", logarithmic: true, ticks: logarithmicTicks(countLabel)},
 		ofRun: func(m *measure.Summary) (float64, bool) {
 			return float64(m.Requests) / float64(max(m.Handed, 1)), m.Handed > 0 && m.Requests > 0
 		},
@@ -87,7 +132,7 @@ var sweepKinds = []sweepKind{
 	{
 		name: utilizationKind, title: "Server utilization", column: "utilization",
 		y:    axis{label: "server utilization", high: 1, ticks: percentTicks{}, shrinks: true, percent: true},
-		note: "The share of the time in which the busiest server worked. ", simulated: true,
+		note: "The share of the time in which the busiest server worked. ", simulated: true, subjects: anySubject,
 		none:  "requests take no server time; see --profile",
 		ofRun: func(m *measure.Summary) (float64, bool) { return float64(m.Busy) / float64(max(m.Span, 1)), m.Span > 0 },
 	},
@@ -99,11 +144,15 @@ var sweepKinds = []sweepKind{
 			return float64(m.WakeUps) / float64(max(m.Handed, 1)), m.Handed > 0
 		},
 	},
-	{name: violatedKind, column: "share_of_runs", share: true, simulated: true, ofViolations: true, draw: violatedShare},
+	{
+		name: violatedKind, column: "share_of_runs", share: true, simulated: true, ofViolations: true, draw: violatedShare,
+		subjects: anySubject,
+	},
 	{
 		name: overlapKind, title: "Duration of overlaps", column: "longest_overlap_s", simulated: true, ofViolations: true,
 		y:    axis{label: "longest overlap", ticks: logarithmicTicks(durationLabel), logarithmic: true},
-		note: "The longest overlap of each run that has one. ", none: "no overlap was measured", having: anOverlap,
+		note: "The longest overlap of each run that has one, even in a warm-up. ",
+		none: "no overlap was measured", having: anOverlap,
 		ofRun: func(m *measure.Summary) (float64, bool) {
 			return time.Duration(m.Overlaps.Quantile(1000)).Seconds(), len(m.Overlaps) > 0
 		},
@@ -111,9 +160,9 @@ var sweepKinds = []sweepKind{
 	{
 		name: holdersKind, title: "Simultaneous holders", column: "most_holders", simulated: true, ofViolations: true,
 		y:    axis{label: "most holders at once", ticks: wholeNumbers},
-		note: "The most holders at once in each run that has an overlap. ", none: "no overlap was measured",
-		having: anOverlap,
-		ofRun:  func(m *measure.Summary) (float64, bool) { return float64(m.MostHolders), m.MostHolders > 0 },
+		note: "The most holders at once in each run that has an overlap, even in a warm-up. ",
+		none: "no overlap was measured", having: anOverlap,
+		ofRun: func(m *measure.Summary) (float64, bool) { return float64(m.MostHolders), m.MostHolders > 0 },
 	},
 	{
 		name: jainKind, title: "Fairness", y: axis{label: "Jain's fairness index", high: 1, ticks: decimals},
@@ -125,9 +174,22 @@ var sweepKinds = []sweepKind{
 		name: overtakesKind, title: "Most overtakes of a waiter",
 		y:      axis{label: "most overtakes of one waiter", ticks: wholeNumbers},
 		column: "most_overtakes", simulated: true,
-		note: "The largest number of later requests that were granted before one successful waiter. ",
+		note: "The largest number of later requests that were granted during one wait. ",
 		ofRun: func(m *measure.Summary) (float64, bool) {
 			return float64(m.Overtakes.Quantile(1000)), len(m.Overtakes) > 0
+		},
+	},
+	meanWait(meanWaitKind, "", "", allWaits),
+	meanWait(readersKind, " of readers", "it needs the waits of readers", readers),
+	meanWait(writersKind, " of writers", "it needs the waits of readers and writers", writers),
+	{
+		name: leaderlessKind, title: "Time without a leader", column: "longest_leaderless_s", simulated: true,
+		y: axis{label: "longest time without a leader (s)", ticks: decimals}, subjects: loopsOnly,
+		none: "no leader ended or was replaced", having: "the end of a leader",
+		note: "From a leader's crash or return, or else from its last duty, to the next leader's first duty or the end of " +
+			"the run. ",
+		ofRun: func(m *measure.Summary) (float64, bool) {
+			return time.Duration(m.Loop.Leaderless.Quantile(1000)).Seconds(), len(m.Loop.Leaderless) > 0
 		},
 	},
 }
@@ -139,6 +201,8 @@ func (k *sweepKind) point(c *sweepCell) (e estimate, known bool) {
 	}
 	ns, atLeast := c.waitQuantile(k.quantile)
 	e = exactly(onAxis(ns), c.Measured)
+	ofRuns := c.Figures[percentileKey(k.quantile)]
+	e.least, e.greatest, e.noRange = ofRuns.Least, ofRuns.Greatest, ofRuns.N == 0
 	if e.atLeast = atLeast; !atLeast {
 		factor := max(c.waitFactor(k.quantile), 1)
 		e.low, e.high = e.value/factor, e.value*factor
@@ -188,16 +252,16 @@ func (t *SweepTotals) Draw(kind string) (*Figure, error) {
 	if k.simulated {
 		t = t.only(func(c *sweepCell) bool { return !c.Real })
 	}
-	if ran := t.only((*sweepCell).ran); k.greatest && len(ran.cells) > 0 {
-		last := slices.MaxFunc(ran.cells, func(a, b *sweepCell) int { return cmp.Compare(a.Number, b.Number) })
-		t = t.only(func(c *sweepCell) bool { return c.Value == last.Value })
+	t, err := t.fitFor(k)
+	if err != nil {
+		return nil, err
 	}
 	s, err := newSweep(t, k)
 	if err != nil {
 		return nil, err
 	}
 	if check := checkOf(kind); check != rateCheck && len(s.only(check.fails).cells) == len(s.cells) {
-		return nil, errors.New("every run is too short for it; " + s.first.remedy())
+		return nil, errors.New(s.whyLeftOut(check))
 	}
 	draw := k.draw
 	if draw == nil {
@@ -209,6 +273,32 @@ func (t *SweepTotals) Draw(kind string) (*Figure, error) {
 	}
 	s.finish(f, k)
 	return f, nil
+}
+
+// fitFor returns the cells that a kind draws, or says why it does not apply to them.
+func (t *SweepTotals) fitFor(k *sweepKind) (*SweepTotals, error) {
+	measured := t.only(func(c *sweepCell) bool { return c.Measured > 0 })
+	if len(measured.cells) == 0 {
+		return t, nil
+	}
+	if !measured.some(func(c *sweepCell) bool { return k.subjects.refusal(c.Loop) == "" }) {
+		return nil, errors.New(k.subjects.refusal(measured.cells[0].Loop))
+	}
+	hasValue := measured.some(func(c *sweepCell) bool { return c.Figures[k.name].N > 0 })
+	switch {
+	case k.name == meanWaitKind && !measured.some(func(c *sweepCell) bool { return c.CountsWholeSpan }):
+		return nil, errors.New("an earlier release saved this sweep without it")
+	case k.none != "" && !hasValue:
+		return nil, errors.New(k.none)
+	case !k.heaviest:
+		return t, nil
+	}
+	ran, byNumber := t.only((*sweepCell).ran).cells, func(a, b *sweepCell) int { return cmp.Compare(a.Number, b.Number) }
+	heaviest := slices.MaxFunc(ran, byNumber)
+	if heaviest.Quantity == "think" {
+		heaviest = slices.MinFunc(ran, byNumber)
+	}
+	return t.only(func(c *sweepCell) bool { return c.Value == heaviest.Value }), nil
 }
 
 // sweep is the measured cells of a sweep by line and by value.
@@ -305,7 +395,7 @@ func (t *SweepTotals) tally() tally {
 // finish adds to the caption how the runs were measured, and under which assumptions.
 func (s *sweep) finish(f *Figure, k *sweepKind) {
 	inexact := s.some(func(c *sweepCell) bool { return c.Waits.rounded || c.Handoffs.rounded })
-	if inexact && (k.quantile > 0 || k.greatest) {
+	if inexact && (k.quantile > 0 || k.heaviest) {
 		f.caption += roundedNote
 	}
 	f.heading, f.remarks = strings.Replace(f.title, ": "+s.first.Scenario, "", 1), f.caption
@@ -317,8 +407,8 @@ func (s *sweep) finish(f *Figure, k *sweepKind) {
 		delete(s.tally.results, checker.Unknown)
 	}
 	f.tell(s.tally)
-	f.warning = sentences(s.missingRuns(), s.missedFaults(), ofShares, s.shortWindows(checkOf(k.name)),
-		s.leniencyWarning(), s.packetLossWarning(), f.warning)
+	f.warning = sentences(s.missingRuns(), s.missedFaults(), ofShares, s.starvation(checkOf(k.name)),
+		s.shortWindows(checkOf(k.name)), s.partialCounts(k), s.leniencyWarning(), s.packetLossWarning(), f.warning)
 	f.flaws = s.flawWarning(k)
 }
 

@@ -47,7 +47,7 @@ func sweepOf(t testing.TB) []measure.SweepRun {
 func TestSweepPlots(t *testing.T) {
 	long.ForChange(t)
 	runs := sweepOf(t)
-	for _, kind := range SweepKinds() {
+	for _, kind := range mutexKinds() {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			sameTwice(t, "sweep-"+kind, func() (*Figure, error) { return DrawSweep(kind, runs) })

@@ -224,6 +224,9 @@ func (t *SweepTotals) byLock(say func(lock *SweepTotals) string) string {
 func (t *SweepTotals) windowNote() string {
 	simulated := t.only(func(c *sweepCell) bool { return !c.Real && c.Measured > 0 })
 	if !simulated.some(func(c *sweepCell) bool { return c.Steady }) {
+		if simulated.some(func(c *sweepCell) bool { return c.Loop }) {
+			return "Whole runs, from the start of the first loop."
+		}
 		if simulated.some((*sweepCell).endsAtLastHold) {
 			return "Whole runs, from the first acquire to the end of the last hold."
 		}

@@ -76,7 +76,9 @@ func (s *sweep) newLines(k *sweepKind, title string, x, y axis, columns ...strin
 	}
 	f := &Figure{
 		title: title + ": " + s.subject(), x: x, y: y,
-		rows: [][]string{slices.Concat([]string{"implementation", s.first.Quantity, "figure"}, columns, []string{"runs"})},
+		rows: [][]string{
+			slices.Concat([]string{"implementation", s.first.Quantity, "figure"}, columns, []string{"runs", variedColumns[0]}),
+		},
 	}
 	return &lines{
 		Figure: f, kind: k, setsScale: s.scaleSetters(k), ceiling: cmp.Or(y.high, math.Inf(1)), full: s.full,
@@ -139,11 +141,15 @@ func (l *lines) points(line sweepLine, places []float64, of func(*sweepCell) (es
 // tabulate adds points to the CSV.
 func (l *lines) tabulate(name, what string, points []point) {
 	for _, p := range points {
-		l.rows = append(l.rows, p.row(name, what, p.value, p.least, p.greatest, p.low, p.high))
+		cells := decimalsOf(p.value, p.least, p.greatest, p.low, p.high)
+		if p.noRange {
+			cells[1], cells[2] = "", ""
+		}
+		l.rows = append(l.rows, p.row(name, what, cells))
 	}
 }
 
-func (p point) row(name, what string, values ...float64) []string {
+func (p point) row(name, what string, values []string) []string {
 	if p.cell.Real {
 		what += " real"
 	}
@@ -154,7 +160,7 @@ func (p point) row(name, what string, values ...float64) []string {
 		what += " lower bound"
 	}
 	labels := []string{name, p.cell.Value, strings.TrimSpace(what)}
-	return slices.Concat(labels, decimalsOf(values...), []string{strconv.Itoa(p.runs)})
+	return slices.Concat(labels, values, []string{strconv.Itoa(p.runs), numberCell(p.cell.Value)})
 }
 
 func decimalsOf(values ...float64) (texts []string) {
@@ -191,7 +197,7 @@ func (l *lines) drawPoints(c *drawnLine) {
 	hollow.hollow = true
 	for i, p := range c.points {
 		at, value := l.place(p)
-		label := looseLabel{at: at, color: color}
+		label := looseLabel{at: at, color: legible(color)}
 		for _, f := range p.flaws {
 			c.marks = append(c.marks, series{name: f.legend, dot: f.mark, dots: plotter.XYs{at}})
 			label.clearance = flawRadius - 3
@@ -279,19 +285,25 @@ func (l *lines) addBar(bars *series, p point) {
 
 // legendName says why a line has no points, and names the flaws that have no point to mark.
 func (l *lines) legendName(line sweepLine, name string, points []point) string {
-	var values []string
+	var values, starved []string
 	var unmarked []*sweepCell
 	for _, c := range line.cells {
 		drawn := func(p point) bool { return p.cell == c || p.cell == c.stuckGroup }
 		if c != nil && len(l.kind.flawsOf(c, c.stuckGroup)) > 0 && !slices.ContainsFunc(points, drawn) {
 			values, unmarked = append(values, c.valueLabel()), append(unmarked, c, c.stuckGroup)
 		}
+		if c != nil && c.starves() && checkOf(l.kind.name) == waitCheck {
+			starved = append(starved, c.valueLabel())
+		}
+	}
+	if len(starved) > 0 {
+		name += " (a client starved at " + strings.Join(starved, ", ") + ")"
 	}
 	switch {
 	case len(values) > 0:
 		return fmt.Sprintf("%s (no value at %s: %s)", name, strings.Join(values, ", "),
 			flawWords(l.kind.flawsOf(unmarked...)))
-	case len(points) > 0:
+	case len(points) > 0, len(starved) > 0:
 		return name
 	case !line.ran:
 		return name + " (not run)"
@@ -429,7 +441,7 @@ func againstThroughput(s *sweep, k *sweepKind) (*Figure, error) {
 			if l.setsScale(p.cell) {
 				least, most = min(least, p.x), max(most, p.x)
 			}
-			l.rows = append(l.rows, p.row(line.name, fmt.Sprint("p", k.quantile/10), p.x, p.value))
+			l.rows = append(l.rows, p.row(line.name, fmt.Sprint("p", k.quantile/10), decimalsOf(p.x, p.value)))
 		}
 		l.add(i, line.look, l.legendName(line, line.words, points), points)
 	}

@@ -122,8 +122,8 @@ const (
 // measure, and what they did not test; "" if there is nothing to say.
 func (t *SweepTotals) Incomplete() string {
 	t = cmp.Or(t.whole, t)
-	return sentences(t.missingRuns(), t.missedFaults(), t.shareWarnings(), t.apart().shortWindows(windowChecks...),
-		t.leniencyWarning())
+	return sentences(t.missingRuns(), t.missedFaults(), t.shareWarnings(), t.apart().starvation(waitCheck),
+		t.apart().shortWindows(windowChecks...), t.leniencyWarning())
 }
 
 // sentences joins those that are not empty.

@@ -136,7 +136,7 @@ func checkWarnings(t *testing.T, totals *SweepTotals, incomplete bool) {
 	if (warning != "") != incomplete {
 		t.Errorf("the warning is %q", warning)
 	}
-	for _, kind := range SweepKinds() {
+	for _, kind := range mutexKinds() {
 		f, err := totals.Draw(kind)
 		if err != nil {
 			if kind != violatedKind && kind != overlapKind && kind != holdersKind { // their one run may be cut

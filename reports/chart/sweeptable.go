@@ -15,12 +15,13 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/base/formula"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/table"
 )
 
 // WriteSweepTable writes a CSV with one row for each run into a folder, and replaces what is there under its name. It
-// is written under another name first. Folders are made. Times are seconds; where a run failed its figures are empty.
+// is written under another name first. Folders are made. Times are seconds; a missing figure is empty.
 func WriteSweepTable(dir, name string, runs []measure.SweepRun) error {
 	write := func(w io.Writer) error { return table.Write(w, sweepRows(runs)) }
 	if err := disk.Replace(filepath.Clean(dir), disk.File{Name: name, Write: write}); err != nil {
@@ -38,67 +39,50 @@ func HasSweepTable(dir, name string, runs []measure.SweepRun) bool {
 }
 
 func sweepRows(runs []measure.SweepRun) [][]string {
-	names, none := sweepFigures(&measure.Summary{})
-	clear(none)
-	rows := [][]string{append([]string{
+	header := []string{
 		"varied", "scenario", "implementation", "knobs", "clients", "lease_s", "latency_least_s", "latency_most_s", "seed",
 		"result", "shown", "error",
-	}, append(names, "server", "longest_overlap_s", "most_holders", "rounds", "littles_law")...)}
+	}
+	for _, column := range runColumns {
+		header = append(header, column.name)
+	}
+	rows := [][]string{append(header, variedColumns...)}
 	for i := range runs {
 		r := &runs[i]
-		result, figures, longest, holders := "failed", none, "", ""
-		rounds, little := "", ""
+		result := "failed"
 		if r.Summary != nil {
-			if w := r.Summary.Window; w != nil {
-				rounds, little = strconv.Itoa(w.Rounds), ratio(w.Waited.Seconds(), w.Queued.Seconds(), 3)
-			}
 			result = string(r.Result)
-			_, figures = sweepFigures(r.Summary)
-			if r.Summary.MostHolders > 0 {
-				longest, holders = secondsOf(r.Summary.Overlaps.Quantile(1000)), strconv.Itoa(r.Summary.MostHolders)
-			}
 		}
-		rows = append(rows, append([]string{
+		row := []string{
 			r.Varied(), r.Scenario, r.Implementation, r.Knobs, strconv.Itoa(r.Clients), quantity.Decimal(r.Lease, 9),
 			quantity.Decimal(r.LatencyLow, 9), quantity.Decimal(r.LatencyHigh, 9), strconv.FormatUint(r.Seed, 10), result,
 			strings.Join(r.Shown, " "), r.Error,
-		}, append(figures, serverText(r.Profile, r.Real, r.Saturated), longest, holders, rounds, little)...))
+		}
+		for _, column := range runColumns {
+			row = append(row, column.cell(r))
+		}
+		rows = append(rows, append(row, variedCells(r.Value, r.Besides)...))
 	}
 	return rows
 }
 
-// sweepFigures are the columns of a run that did not fail.
-func sweepFigures(s *measure.Summary) (names, values []string) {
-	add := func(name, value string) { names, values = append(names, name), append(values, value) }
-	count := func(name string, n int) { add(name, strconv.Itoa(n)) }
-	quantiles := func(name string, d measure.Distribution, unit string, render func(int64) string) {
-		add(name+"_p50"+unit, render(d.Quantile(500)))
-		add(name+"_p99"+unit, render(d.Quantile(990)))
-		add(name+"_p999"+unit, render(d.Quantile(999)))
-		add(name+"_greatest"+unit, render(d.Quantile(1000)))
+// variedColumns have the first two varied values as plain numbers, which text such as "500ms" is not.
+var variedColumns = []string{"varied_value", "varied_value_2"}
+
+func variedCells(value, besides string) []string {
+	for _, second := range furtherQuantities(besides) {
+		return []string{numberCell(value), numberCell(second)}
 	}
-	add("span_s", quantity.Decimal(s.Span, 9))
-	count("got", s.Got)
-	count("re_entries", s.Reentered)
-	count("refused", s.Refused)
-	count("unknown", s.Unknown)
-	count("open", s.Open)
-	add("grants_per_s", decimal(throughput(s), max(3, rateDigits(throughput(s)))))
-	quantiles("wait", s.Waits, "_s", secondsOf)
-	quantiles("handoff", s.HandOverTimes, "_s", secondsOf)
-	quantiles("overtaken", s.Overtakes, "", countOf)
-	count("overlaps", len(s.Overlaps))
-	count("most_waiting", s.MostWaiting)
-	add("jain_grants", decimal(float64(s.JainGrants)/million, 3))
-	add("jain_held", decimal(float64(s.JainHeld)/million, 3))
-	count("contended_grants", s.Handed)
-	count("contended_requests", s.Requests)
-	count("contended_wake_ups", s.WakeUps)
-	count("unfinished", len(s.Unfinished))
-	add("unfinished_greatest_s", secondsOf(s.Unfinished.Quantile(1000)))
-	add("utilization", utilization(s.Busy, s.Span))
-	add("steady", strconv.FormatBool(s.Steady))
-	return names, values
+	return []string{numberCell(value), ""}
+}
+
+// numberCell is a varied value as a formula counts it; empty for a word.
+func numberCell(value string) string {
+	n, numeric := formula.Number(value)
+	if !numeric {
+		return ""
+	}
+	return strconv.FormatFloat(rounded(n, 15), 'f', -1, 64)
 }
 
 // utilization is empty where servers take no time.

@@ -50,6 +50,7 @@ func (t *SweepTotals) textColumns() []textColumn {
 			return percent(float64(c.Unfinished.n), float64(c.Unfinished.n+c.Waits.n))
 		}},
 		{"STARVED", "the most clients that waited for a whole run while others were served", (*sweepCell).starvedText},
+		{"NO LEADER", "the longest time without a leader, mean over runs", meanText(leaderlessKind, durationText)},
 		{"REQUESTS", "server requests per grant", meanText(requestsKind, twoDecimals)},
 		{"BUSY", "server utilization", meanText(utilizationKind, func(v float64) string { return percent(v, 1) })},
 		{"JAIN", "Jain's fairness index of grants per client; 1 means equal shares", meanText(jainKind, twoDecimals)},
@@ -85,6 +86,10 @@ func (c *sweepCell) foundText(find string, runs int) string {
 		return ""
 	}
 	return strconv.Itoa(runs)
+}
+
+func durationText(seconds float64) string {
+	return strings.ReplaceAll(durationLabel(rounded(seconds, 3)), " ", "")
 }
 
 func twoDecimals(v float64) string { return decimal(v, 2) }
@@ -205,7 +210,8 @@ func (t *SweepTotals) summary() [][]string {
 		"implementation", "varied", "runs", "grants_per_s", "wait_p50_s", "wait_p99_s", "requests_per_grant",
 		"jain_fairness", "found", "unknown", "failed", "waits", "unfinished", "lower_bounds", "utilization", "server",
 		"grants_per_s_runs", "requests_per_grant_runs", "jain_fairness_runs", "longest_overlap_s", "most_holders",
-		"overlap_runs", "planned_runs", "too_short_for", "stuck_runs",
+		"overlap_runs", "planned_runs", "too_short_for", "stuck_runs", "wait_mean_s", "reader_wait_mean_s",
+		"writer_wait_mean_s", "starved", "longest_leaderless_s", variedColumns[0], variedColumns[1],
 	}}
 	for _, c := range t.only(func(c *sweepCell) bool { return c.ran() || c.Planned > 0 }).cells {
 		var waits, bounds []string
@@ -229,14 +235,16 @@ func (t *SweepTotals) summary() [][]string {
 		}
 		rate := c.mean(throughputKind, rateDigits(c.Figures[throughputKind].Mean))
 		runs := func(kind string) string { return strconv.Itoa(c.figure(kind).N) }
-		rows = append(rows, []string{
+		rows = append(rows, append([]string{
 			c.Lock, c.varied(), strconv.Itoa(c.Runs), rate, waits[0], waits[1],
 			c.mean(requestsKind, 2), c.mean(jainKind, 2), strconv.Itoa(c.Found), strconv.Itoa(c.Unknown),
-			strconv.Itoa(c.Runs - c.Measured), strconv.Itoa(c.Waits.n + c.Unfinished.n), strconv.Itoa(c.Unfinished.n),
+			strconv.Itoa(c.Runs - c.Measured), ifKnown(strconv.Itoa(c.Waits.n+c.Unfinished.n), !c.Loop),
+			ifKnown(strconv.Itoa(c.Unfinished.n), !c.Loop),
 			strings.Join(bounds, " "), busy, serverText(c.Profile, c.Real, c.Saturated),
 			runs(throughputKind), runs(requestsKind), runs(jainKind), c.mean(overlapKind, 6), c.mean(holdersKind, 2),
-			runs(overlapKind), planned, c.failedChecks(), stuck,
-		})
+			runs(overlapKind), planned, c.failedChecks(), stuck, c.mean(meanWaitKind, 6), c.mean(readersKind, 6),
+			c.mean(writersKind, 6), ifKnown(strconv.Itoa(c.Starved), c.Measured > 0 && !c.Loop), c.mean(leaderlessKind, 6),
+		}, variedCells(c.Value, c.Besides)...))
 	}
 	return rows
 }
@@ -273,7 +281,7 @@ func (c *sweepCell) waitText(thousandths int) string {
 		return ""
 	}
 	ns, atLeast := c.waitQuantile(thousandths)
-	text := strings.ReplaceAll(durationLabel(rounded(time.Duration(ns).Seconds(), 3)), " ", "")
+	text := durationText(time.Duration(ns).Seconds())
 	if atLeast {
 		return ">" + text
 	}

@@ -75,6 +75,11 @@ type sweepCell struct {
 
 	// SpansWaits says that the spans include the waits after the last hold. Up to 821d2c2b, those of whole runs did not.
 	SpansWaits bool `json:"spans_waits,omitzero"`
+	// CountsWholeSpan says that requests and notifications were counted in all of the span. Up to 70aa7684, a whole run
+	// had those from the end of its first hold to the start of its last.
+	CountsWholeSpan bool `json:"counts_whole_span,omitzero"`
+	// Loop says that the subject is a leader loop.
+	Loop bool `json:"loop,omitzero"`
 
 	// Window has the fewest rounds of a run, and the means for Little's law. It is nil for whole runs, and in the files
 	// of releases that did not record it.
@@ -181,7 +186,7 @@ func newCell(r *measure.SweepRun) *sweepCell {
 		Seeds: seedSet{}, Figures: map[string]spread{}, Unchecked: map[string]int{},
 		BusyProfile: r.BusyProfile, RoundTrip: r.RoundTrip, Workload: r.Workload, SpansWaits: true,
 		Undecided: map[string]int{}, Unexercised: map[string]int{}, SplitsUnknown: true, View: viewOf(r),
-		TableResults: r.TableResults,
+		TableResults: r.TableResults, CountsWholeSpan: true,
 	}
 }
 
@@ -234,6 +239,7 @@ func (c *sweepCell) add(r *measure.SweepRun) {
 		c.Shown[shown]++
 	}
 	c.Steady, c.Saturated = m.Steady, c.Saturated || r.Saturated
+	c.Loop = m.Loop != nil
 	c.addWindow(m.Window)
 	c.Starved = max(c.Starved, m.Starved)
 	c.Got += m.Got
@@ -245,9 +251,11 @@ func (c *sweepCell) add(r *measure.SweepRun) {
 	c.Waits.addAll(m.Waits)
 	c.Unfinished.addAll(m.Unfinished)
 	c.addBatch(m)
+	c.addPercentiles(m)
 	c.Handoffs.addAll(m.HandOverTimes)
 	for i := range sweepKinds {
-		if k := &sweepKinds[i]; k.ofRun != nil && (!r.Real || !k.simulated || k.name == jainKind) {
+		k := &sweepKinds[i]
+		if k.ofRun != nil && k.subjects.refusal(c.Loop) == "" && (!r.Real || !k.simulated || k.name == jainKind) {
 			if v, known := k.ofRun(m); known {
 				c.Figures[k.name] = c.Figures[k.name].with(v)
 			}

@@ -79,7 +79,7 @@ func (c *sweepCell) hasWaits() bool { return c.Waits.n+c.Unfinished.n > 0 && !wa
 
 // figure is the point of a kind of plot. It has no runs if it is left out.
 func (c *sweepCell) figure(kind string) spread {
-	if checkOf(kind) == fairnessCheck && fairnessCheck.fails(c) {
+	if check := checkOf(kind); check != rateCheck && check.fails(c) {
 		return spread{}
 	}
 	return c.Figures[kind]
@@ -121,11 +121,52 @@ func (c *sweepCell) remedy() string {
 	return "raise --grants"
 }
 
+// lacksWaitsByStarvation reports whether the point's waits are left out, and no longer run would measure them.
+func (c *sweepCell) lacksWaitsByStarvation(check *windowCheck) bool {
+	return check == waitCheck && check.fails(c) && c.starves()
+}
+
+// starves is false for a short window, which a client of a fair lock can spend in the queue.
+func (c *sweepCell) starves() bool { return c.Starved > 0 && !c.hasFewerRounds(fewestRounds) }
+
+// starvation names the points at which a client starved, for the figures of waits and of fairness; "" if there are none.
+func (t *SweepTotals) starvation(check *windowCheck) string {
+	starving := t.only((*sweepCell).starves)
+	gaps := starving.gaps(shortfall{runs: func(c *sweepCell) int { return c.Measured }})
+	if check == rateCheck || len(gaps) == 0 {
+		return ""
+	}
+	text := "A client starved for a whole run: " + listGaps(gaps, t.placeText) + "."
+	if starving.some(func(c *sweepCell) bool { return c.lacksWaitsByStarvation(check) }) {
+		text += " Waits are left out where that makes them too long to measure."
+	}
+	return visible.Line(text)
+}
+
+// whyLeftOut says why no point passes a check.
+func (s *sweep) whyLeftOut(check *windowCheck) string {
+	for _, c := range s.cells {
+		if !c.lacksWaitsByStarvation(check) {
+			return "every run is too short for it; " + c.remedy()
+		}
+	}
+	return "a client starved for a whole run, so its wait is too long to measure"
+}
+
+// partialCounts warns of counts per grant that an earlier release took from a part of each run.
+func (t *SweepTotals) partialCounts(k *sweepKind) string {
+	partial := t.some(func(c *sweepCell) bool { return !c.Steady && !c.CountsWholeSpan })
+	if !partial || !strings.HasSuffix(k.column, "_per_grant") {
+		return ""
+	}
+	return "An earlier release counted only from the end of the first hold to the start of the last; run the sweep again."
+}
+
 // shortWindows names the points that fail the checks, and the limits to raise; "" if there are none.
 func (t *SweepTotals) shortWindows(checks ...*windowCheck) string {
 	var sentences, remedies []string
 	for _, check := range checks {
-		failing := t.only(check.fails)
+		failing := t.only(func(c *sweepCell) bool { return check.fails(c) && !c.lacksWaitsByStarvation(check) })
 		gaps := failing.gaps(shortfall{runs: func(c *sweepCell) int { return c.Measured }})
 		if len(gaps) > 0 {
 			sentences = append(sentences, check.consequence+": "+listGaps(gaps, t.placeText)+".")

@@ -142,8 +142,9 @@ func (s *Sweep) simulate(ctx context.Context, cells []sweepCell, each func(measu
 			again = append(again, a.Place)
 			return nil
 		}
-		delete(doublings, a.Place)
 		run := cells[a.Place/seeds].result(s.Seeds.At(a.Place%seeds), &a)
+		run.ScenarioText = taskAt(a.Place).Scenario
+		delete(doublings, a.Place)
 		for waiting[a.Place] = &run; waiting[done] != nil; done++ {
 			if err := each(*waiting[done]); err != nil {
 				return err

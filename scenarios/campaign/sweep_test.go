@@ -246,25 +246,28 @@ func TestSweepCountsHandoffs(t *testing.T) {
 	if err != nil || len(runs) != 12 {
 		t.Fatalf("%d runs: %v", len(runs), err)
 	}
-	each := map[string]int{"zk/fair": 1, "zk/fair-repaired": 3, "zk/go-zookeeper": 2}
+	queued := map[string]func(clients int) int{
+		"zk/fair": func(n int) int { return 5*n - 1 }, "zk/fair-repaired": func(n int) int { return 6*n - 1 },
+		"zk/go-zookeeper": func(n int) int { return 5 * n },
+	}
 	polled := 0 // requests of zk/polling for 100 handoffs, with fewer clients
 	for _, r := range runs {
 		if r.Summary == nil || r.Result != checker.Holds {
 			t.Fatalf("%s, %s: %q %s", r.Implementation, r.Value, r.Result, r.Error)
 		}
 		s := r.Summary
-		if s.Got != r.Clients || s.Handed != r.Clients-1 {
+		if s.Got != r.Clients || s.Handed != r.Clients || len(s.HandOverTimes) != r.Clients-1 {
 			t.Errorf("%s, %s: got %d times, %d handoffs", r.Implementation, r.Value, s.Got, s.Handed)
 		}
 		if r.Implementation != "zk/polling" {
-			if s.Requests != each[r.Implementation]*s.Handed || s.WakeUps != s.Handed || r.Knobs != "" {
+			if s.Requests != queued[r.Implementation](r.Clients) || s.WakeUps != r.Clients-1 || r.Knobs != "" {
 				t.Errorf("%s, %s: %d requests and %d wake-ups in %d handoffs", r.Implementation, r.Value, s.Requests,
 					s.WakeUps, s.Handed)
 			}
 			continue
 		}
 		requests := 100 * s.Requests / s.Handed
-		if requests < 2*polled || s.WakeUps != 0 || r.Knobs != "interval=10ms" {
+		if requests < polled*11/10 || s.WakeUps != 0 || r.Knobs != "interval=10ms" {
 			t.Errorf("%s, %s: %d requests and %d wake-ups in %d handoffs", r.Implementation, r.Value, s.Requests,
 				s.WakeUps, s.Handed)
 		}

@@ -53,7 +53,9 @@ var (
 	}
 	allLocks = append([]string{"redis/getset", "redis/getset-classic", "zk/fair", "zk/go-zookeeper"}, soundLocks...)
 
-	locks = (*runner.Locks)(nil).With(usersEntry(usersLock, "NX")).With(usersEntry(noLock, ""))
+	locks = (*runner.Locks)(nil).With(usersEntry(usersLock, "NX")).With(usersEntry(noLock, "")).
+		With(sharedEntry(semaphore, impl.Guarantees{Permits: 2})).
+		With(sharedEntry(readWriteLock, impl.Guarantees{ReadWrite: true})).With(jobEntry()).With(loopEntry())
 )
 
 // setLock is a lock as a user writes it, without a deadline. It excludes others only in the mode NX.

@@ -96,7 +96,7 @@ func measurements(tl *checker.Timeline) (verdicts []checker.Verdict) {
 	}
 	s := run.Summary()
 	took := func(q int) string { return quantity.Length(time.Duration(s.HandOverTimes.Quantile(q))) }
-	add(herd, s.Requests > 0 && s.Handed > 0, "%.1f requests per contended grant", float64(s.Requests)/float64(s.Handed))
+	add(herd, s.Requests > 0 && s.Handed > 0, "%.1f requests per grant", float64(s.Requests)/float64(s.Handed))
 	add(handOver, len(s.HandOverTimes) > 0, "%s, median %s, longest %s", quantity.Plural(len(s.HandOverTimes), "handoff"),
 		took(500), took(1000))
 	add(fairness, s.Got > 0, "Jain's index is %.3f by grants and %.3f by time held", float64(s.JainGrants)/1e6,

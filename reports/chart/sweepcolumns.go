@@ -1,0 +1,123 @@
+package chart
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/picklock-dev/picklock/checker/measure"
+)
+
+// runColumn is a column of the CSV that has a row for each run. Its cell is empty if the run has no such value.
+type runColumn struct {
+	name string
+	cell func(*measure.SweepRun) string
+}
+
+type summaryCell func(*measure.Summary) string
+
+func columnFor(applies subjects, name string, cell summaryCell) runColumn {
+	return runColumn{name, func(r *measure.SweepRun) string {
+		if r.Summary == nil || applies.refusal(r.Summary.Loop != nil) != "" {
+			return ""
+		}
+		return cell(r.Summary)
+	}}
+}
+
+func lockColumn(name string, cell summaryCell) runColumn { return columnFor(locksAndJobs, name, cell) }
+
+func counted(of func(*measure.Summary) int) summaryCell {
+	return func(s *measure.Summary) string { return strconv.Itoa(of(s)) }
+}
+
+func ifKnown(cell string, known bool) string {
+	if !known {
+		return ""
+	}
+	return cell
+}
+
+func longest(d measure.Distribution) string { return ifKnown(secondsOf(d.Quantile(1000)), len(d) > 0) }
+
+func quantileColumns(
+	name, unit string, render func(int64) string, of func(*measure.Summary) measure.Distribution,
+) (columns []runColumn) {
+	suffixes := []string{"_p50", "_p99", "_p999", "_greatest"}
+	for i, thousandths := range []int{500, 990, 999, 1000} {
+		columns = append(columns, lockColumn(name+suffixes[i]+unit, func(s *measure.Summary) string {
+			return ifKnown(render(of(s).Quantile(thousandths)), len(of(s)) > 0)
+		}))
+	}
+	return columns
+}
+
+func meanColumn(name string, of func(*measure.Summary) *measure.Waiting) runColumn {
+	return lockColumn(name, func(s *measure.Summary) string {
+		mean, known := of(s).Mean()
+		return ifKnown(decimal(mean.Seconds(), 6), known)
+	})
+}
+
+func windowColumn(name string, cell func(*measure.Window) string) runColumn {
+	return lockColumn(name, func(s *measure.Summary) string {
+		if s.Window == nil {
+			return ""
+		}
+		return cell(s.Window)
+	})
+}
+
+func jainCell(index int64, s *measure.Summary) string {
+	return ifKnown(decimal(float64(index)/million, 3), s.Got > 0)
+}
+
+// runColumns follow those that name the run. Readers may go by position, so a new one goes at the end.
+var runColumns = slices.Concat(
+	[]runColumn{
+		columnFor(anySubject, "span_s", func(s *measure.Summary) string { return secondsOf(int64(s.Span)) }),
+		lockColumn("got", counted(func(s *measure.Summary) int { return s.Got })),
+		lockColumn("re_entries", counted(func(s *measure.Summary) int { return s.Reentered })),
+		lockColumn("refused", counted(func(s *measure.Summary) int { return s.Refused })),
+		lockColumn("unknown", counted(func(s *measure.Summary) int { return s.Unknown })),
+		lockColumn("open", counted(func(s *measure.Summary) int { return s.Open })),
+		lockColumn("grants_per_s", func(s *measure.Summary) string {
+			return ifKnown(decimal(throughput(s), max(3, rateDigits(throughput(s)))), s.Span > 0)
+		}),
+	},
+	quantileColumns("wait", "_s", secondsOf, func(s *measure.Summary) measure.Distribution { return s.Waits }),
+	quantileColumns("handoff", "_s", secondsOf, func(s *measure.Summary) measure.Distribution { return s.HandOverTimes }),
+	quantileColumns("overtaken", "", countOf, func(s *measure.Summary) measure.Distribution { return s.Overtakes }),
+	[]runColumn{
+		lockColumn("overlaps", counted(func(s *measure.Summary) int { return len(s.Overlaps) })),
+		lockColumn("most_waiting", counted(func(s *measure.Summary) int { return s.MostWaiting })),
+		lockColumn("jain_grants", func(s *measure.Summary) string { return jainCell(s.JainGrants, s) }),
+		lockColumn("jain_held", func(s *measure.Summary) string { return jainCell(s.JainHeld, s) }),
+		lockColumn("contended_grants", counted(func(s *measure.Summary) int { return s.Handed })),
+		columnFor(anySubject, "contended_requests", counted(func(s *measure.Summary) int { return s.Requests })),
+		columnFor(anySubject, "contended_wake_ups", counted(func(s *measure.Summary) int { return s.WakeUps })),
+		lockColumn("unfinished", counted(func(s *measure.Summary) int { return len(s.Unfinished) })),
+		lockColumn("unfinished_greatest_s", func(s *measure.Summary) string { return longest(s.Unfinished) }),
+		columnFor(anySubject, "utilization", func(s *measure.Summary) string { return utilization(s.Busy, s.Span) }),
+		columnFor(anySubject, "steady", func(s *measure.Summary) string { return strconv.FormatBool(s.Steady) }),
+		{"server", func(r *measure.SweepRun) string { return serverText(r.Profile, r.Real, r.Saturated) }},
+		lockColumn("longest_overlap_s", func(s *measure.Summary) string {
+			return ifKnown(longest(s.Overlaps), s.MostHolders > 0)
+		}),
+		lockColumn("most_holders", func(s *measure.Summary) string {
+			return ifKnown(strconv.Itoa(s.MostHolders), s.MostHolders > 0)
+		}),
+		windowColumn("rounds", func(w *measure.Window) string { return strconv.Itoa(w.Rounds) }),
+		windowColumn("littles_law", func(w *measure.Window) string {
+			return ratio(w.Waited.Seconds(), w.Queued.Seconds(), 3)
+		}),
+		meanColumn("wait_mean_s", allWaits),
+		meanColumn("reader_wait_mean_s", readers),
+		meanColumn("writer_wait_mean_s", writers),
+		lockColumn("starved", counted(func(s *measure.Summary) int { return s.Starved })),
+		columnFor(loopsOnly, "takeovers", counted(func(s *measure.Summary) int { return s.Loop.Takeovers })),
+		columnFor(loopsOnly, "longest_leaderless_s", func(s *measure.Summary) string { return longest(s.Loop.Leaderless) }),
+		columnFor(loopsOnly, "longest_duty_gap_s", func(s *measure.Summary) string {
+			return ifKnown(secondsOf(int64(s.Loop.LongestGap)), s.Loop.LongestGap >= 0)
+		}),
+	},
+)
