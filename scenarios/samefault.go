@@ -125,6 +125,10 @@ func (s *Scenario) VariedFaults(q Quantity) []faults.Template {
 // NotesOnVaried names the faults of a lock that a varied quantity has not replaced, although they have a similar effect
 // on the same machines. A result then applies to their sum.
 func (s *Scenario) NotesOnVaried(q Quantity, implementation string) (notes []string) {
+	if direction := q.Direction(s, implementation); direction != "" {
+		notes = append(notes, fmt.Sprintf("the values of %q run with a minus sign, since the scenario has that clock %s", q,
+			direction))
+	}
 	e, _ := s.Expects(implementation)
 	for _, t := range s.FaultsFor(e) {
 		isVaried := slices.ContainsFunc(s.variedFaults, func(v variedFault) bool {

@@ -62,6 +62,37 @@ func TestVariedFaultsTakeTheValuesOfAScenario(t *testing.T) {
 	}
 }
 
+func TestAValueRunsWithTheSignOfItsAxis(t *testing.T) {
+	for _, c := range []struct{ stated, vary, want, direction string }{
+		{"offset -500ms..+500ms", "skew c1=1s", "offset +1s", ""},
+		{"offset -500ms..+500ms", "skew c1=-1s", "offset -1s", ""},
+		{"offset -1s..+1ms", "skew c1=1s", "offset +1s", ""},
+		{"offset +0s..+1s", "skew c1=1s", "offset +1s", ""},
+		{"offset -2s..-1s", "skew c1=1s", "offset -1s", "behind"},
+		{"offset -2s..+0s", "skew c1=1s", "offset -1s", "behind"},
+		{"drift -100ppm..+100ppm", "drift c1=5ppm", "drift +5ppm", ""},
+		{"drift -100ppm..+100ppm", "drift c1=-5ppm", "drift -5ppm", ""},
+		{"drift -100ppm", "drift c1=5ppm", "drift -5ppm", "slow"},
+	} {
+		s, err := Parse("signed.yaml", []byte(strings.Replace(variedScenario, "offset -5ms", c.stated, 1)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		values, err := ParseVariations(c.vary)
+		if err != nil {
+			t.Fatal(err)
+		}
+		varied, err := s.Vary("some/lock", values...)
+		if err != nil {
+			t.Fatalf("%+v: %v", c, err)
+		}
+		direction := values[0].Quantity.Direction(s, "some/lock")
+		if len(varied.Faults) != 1 || !strings.Contains(varied.Faults[0].String(), c.want) || direction != c.direction {
+			t.Errorf("%+v: the faults are %v, and the direction %q", c, varied.Faults, direction)
+		}
+	}
+}
+
 func TestVariedTimesInLeases(t *testing.T) {
 	for text, read := range map[string]func(*Scenario) string{
 		"work=0.5 leases":    func(s *Scenario) string { return s.Programs["c1"].Steps[2].For.Max.String() },

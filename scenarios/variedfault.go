@@ -20,12 +20,14 @@ type faultForm struct {
 	before string
 	// added is the fault, for a node, where the scenario has none; "" if it needs a trigger.
 	added string
+	// negative says what a negative number means.
+	negative string
 }
 
 var shortFaults = map[string]faultForm{
-	"skew":  {faults.ClockOffset, "offset", "clock %s offset +?"},
-	"drift": {faults.ClockDrift, "drift", "clock %s drift +?ppm"},
-	"pause": {faults.Pause, "for", ""},
+	"skew":  {faults.ClockOffset, "offset", "clock %s offset +?", "behind"},
+	"drift": {faults.ClockDrift, "drift", "clock %s drift +?ppm", "slow"},
+	"pause": {faults.Pause, "for", "", ""},
 }
 
 func (q Quantity) shortFault() (form faultForm, node string, ok bool) {
@@ -35,7 +37,8 @@ func (q Quantity) shortFault() (form faultForm, node string, ok bool) {
 }
 
 // Resolve turns a short name such as "skew c2" into the fault of that kind that the scenario has for a lock, with ? for
-// its number. Without one, a clock is ahead or fast. Any other quantity is returned as it is.
+// its number. A clock is ahead or fast, unless no number of that fault is positive; see Direction. Any other quantity is
+// returned as it is.
 func (q Quantity) Resolve(s *Scenario, implementation string) (Quantity, error) {
 	form, node, short := q.shortFault()
 	if !short {
@@ -52,7 +55,15 @@ func (q Quantity) Resolve(s *Scenario, implementation string) (Quantity, error) 
 		words := strings.Fields(template.String())
 		words[slices.Index(words, string(machine))] = node
 		i := slices.Index(words, form.before) + 1
-		if words[i] = strings.TrimRight(words[i][:1], "0123456789") + varied; form.kind == faults.ClockDrift {
+		switch high := template.High(); {
+		case form.negative == "":
+			words[i] = varied
+		case words[i][0] == '-' && high.By <= 0 && high.Drift <= 0:
+			words[i] = "-" + varied
+		default:
+			words[i] = "+" + varied
+		}
+		if form.kind == faults.ClockDrift {
 			words[i] += "ppm"
 		}
 		return Quantity(strings.Join(words, " ")), nil
@@ -62,6 +73,17 @@ func (q Quantity) Resolve(s *Scenario, implementation string) (Quantity, error) 
 			q, s.Name, q+" for ? at 2s")
 	}
 	return Quantity(fmt.Sprintf(form.added, node)), nil
+}
+
+// Direction is "behind" or "slow" if the values of a short name run with a minus sign, and otherwise "". Whatever shows
+// such a value must say so.
+func (q Quantity) Direction(s *Scenario, implementation string) string {
+	form, _, short := q.shortFault()
+	fault, err := q.Resolve(s, implementation)
+	if !short || err != nil || !strings.Contains(string(fault), "-"+varied) {
+		return ""
+	}
+	return form.negative
 }
 
 // Fault parses the fault with this value for its ?. If the value is zero and there is no such fault of size zero,

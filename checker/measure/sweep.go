@@ -67,6 +67,10 @@ type Workload struct {
 	Faults []string `json:"faults,omitempty"`
 	// NoResend says that picklock's Redis client met those faults without the retries that go-redis has by default.
 	NoResend bool `json:"no_resend,omitzero"`
+	// Directions has a word such as "slow" for each varied quantity whose values ran with a minus sign.
+	Directions map[string]string `json:"directions,omitempty"`
+	// Tick is that of ZooKeeper, unless it is the default.
+	Tick time.Duration `json:"tick,omitzero"`
 }
 
 // Found reports whether the run showed what is counted.

@@ -12,6 +12,7 @@ import (
 
 	"gonum.org/v1/plot"
 
+	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 
@@ -136,6 +137,12 @@ func (t *SweepTotals) quantityLabel(quantity string) string {
 	usual := quantityWords(quantity)
 	if cmp.Or(t.whole, t).some((*sweepCell).dropsPackets) {
 		usual = lossWords(usual)
+	}
+	directions := cmp.Or(t.whole, t).distinct(func(c *sweepCell) string {
+		return cmp.Or(c.Workload, &measure.Workload{}).Directions[quantity]
+	})
+	if len(directions) == 1 && directions[0] != "" {
+		usual += " (" + directions[0] + ")"
 	}
 	return t.label(quantity, usual)
 }

@@ -33,6 +33,9 @@ func (t *SweepTotals) textColumns() []textColumn {
 	if strings.Contains(first.Quantity, "?") {
 		value.header, value.key = "  VALUE", "the ? in: "+visible.Line(first.Quantity)
 	}
+	if w := first.Workload; w != nil && w.Directions[first.Quantity] != "" {
+		value.key = visible.Line(t.quantityLabel(first.Quantity))
+	}
 	columns := []textColumn{value, {"RUNS", "", (*sweepCell).runsText}}
 	if finds := first.finds(); len(finds) > 1 {
 		for _, find := range finds {

@@ -245,6 +245,7 @@ func (s *Sweep) plan() (cells []sweepCell, err error) {
 			}
 			labels.TableResults = varied.HasTableResults(lock.Guarantees)
 			labels.Workload = workloadOf(varied, lock)
+			labels.Workload.Directions = e.directions(values)
 			cells = append(cells, sweepCell{varied, task{
 				Scenario: string(varied.YAML()), Implementation: e.Implementation, Transport: s.Transport, Measured: true,
 			}, labels, lock, e.variedFaults(varied, values)})
@@ -268,6 +269,16 @@ func (e Entrant) vary(
 		s = s.WithOptions(lock.Name, map[string]string{string(scenarios.VaryLoss): own})
 	}
 	return s.VaryFor(lock, values...)
+}
+
+func (e Entrant) directions(values []scenarios.Variation) map[string]string {
+	all := map[string]string{}
+	for _, v := range values {
+		if direction := v.Quantity.Direction(e.Scenario, e.Implementation); direction != "" {
+			all[string(v.Quantity)] = direction
+		}
+	}
+	return all
 }
 
 // knobsOf renders the options of an entrant that are not varied.

@@ -104,7 +104,7 @@ func (e *envelopeCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	axes, err := e.axes(cmd)
 	if err == nil {
-		err = cmp.Or(e.nameAxes(axes), named.CheckNotVaried(e.vary), e.flags.In.CheckOptions(named, scenario))
+		err = cmp.Or(e.nameAxes(axes, scenario, lock), named.CheckNotVaried(e.vary), e.flags.In.CheckOptions(named, scenario))
 	}
 	if err != nil {
 		return err
@@ -166,9 +166,9 @@ func (e *envelopeCommand) axes(cmd *cobra.Command) ([]envelope.Axis, error) {
 	return axes, nil
 }
 
-func (e *envelopeCommand) nameAxes(axes []envelope.Axis) error {
+func (e *envelopeCommand) nameAxes(axes []envelope.Axis, s *scenarios.Scenario, lock string) error {
 	for _, axis := range axes {
-		e.names = append(e.names, axis.Magnitude.String())
+		e.names = append(e.names, signedName(axis, s, lock))
 	}
 	e.names = append(e.names, make([]string, len(e.predicted))...)
 	known := slices.Concat(e.vary, chart.PredictionNames(len(e.predicted)))
@@ -181,6 +181,15 @@ func (e *envelopeCommand) nameAxes(axes []envelope.Axis) error {
 		e.names[i] = label
 	}
 	return nil
+}
+
+// signedName names the quantity of an axis, and says so if its values run with a minus sign.
+func signedName(axis envelope.Axis, s *scenarios.Scenario, lock string) string {
+	name := axis.Magnitude.String()
+	if direction := scenarios.Quantity(name).Direction(s, lock); direction != "" {
+		return name + " (" + direction + ")"
+	}
+	return name
 }
 
 // splitRanges moves the ends of each QUANTITY=FROM,TO to their places among --from and --to.

@@ -35,8 +35,8 @@ func (e *envelopeCommand) bisect(cmd *cobra.Command, axis envelope.Axis) error {
 		return err
 	}
 	out, text := cmd.OutOrStdout(), axis.Magnitude.ValueText
-	fmt.Fprintf(out, "%s, against %s, %s at each value:\n", e.subject(), axis.Magnitude,
-		quantity.Plural(e.search.Seeds.Len(), "seed"))
+	fmt.Fprintf(out, "%s, against %s, %s at each value:\n", e.subject(),
+		signedName(axis, e.search.Scenario, e.search.Implementation), quantity.Plural(e.search.Seeds.Len(), "seed"))
 	held, broke := filepath.Join(e.folder, "held"), filepath.Join(e.folder, "broke")
 	if err := cmp.Or(e.save(cmd, held, bound.Held), e.save(cmd, broke, bound.Broke)); err != nil {
 		return err
