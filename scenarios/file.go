@@ -51,7 +51,7 @@ var keys = unlessDrawn([]key{
 	choice("black-box", func(s *Scenario) *bool { return &s.BlackBox }, false, true),
 	choice("as-deployed", func(s *Scenario) *bool { return &s.AsDeployed }, false, true),
 	choice("unexcused", func(s *Scenario) *bool { return &s.Unexcused }, false, true),
-	number("timing", func(s *Scenario) *int { return &s.Timing }, 0, 0, MeasuredTiming),
+	number("timing", func(s *Scenario) *int { return &s.Timing }, 0, 0, DefaultZooKeeperTiming),
 	choice("stagger-failures", func(s *Scenario) *bool { return &s.StaggerFailures }, false, true),
 	choice("real-timing", func(s *Scenario) *bool { return &s.RealTiming }, false, true),
 	choice("resend-jitter", func(s *Scenario) *bool { return &s.ResendJitter }, false, true),

@@ -40,7 +40,7 @@ type Scenario struct {
 	// Unexcused makes the run a measurement. A holder stops only if its lock tells it to, and every overlap is a
 	// violation. Sweeps and envelopes set it.
 	Unexcused bool
-	// Timing is the version of the network, the servers and the end of a run. It is 0, LossTiming or MeasuredTiming.
+	// Timing is the version of the network, the servers and the end of a run. It is 0, or from LossTiming on.
 	Timing int
 	// StaggerFailures keeps the connections of a built-in Redis lock from failing in the same instant.
 	StaggerFailures bool

@@ -14,6 +14,9 @@ const (
 	LossTiming = 1
 	// MeasuredTiming has TCP and ZooKeeper behave as real ones do, and lets a run last until a client can be called stuck.
 	MeasuredTiming = 2
+	// DefaultZooKeeperTiming gives ZooKeeper its default tick where the session allows that, and its sessions any age. It
+	// is what sweep, envelope and compare give a scenario file.
+	DefaultZooKeeperTiming = 3
 )
 
 // ForNewRun returns the scenario with at least LossTiming if it drops packets. Its Text then says so, since that is

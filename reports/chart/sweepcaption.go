@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
@@ -15,11 +16,35 @@ import (
 func (t *SweepTotals) conditions() string {
 	t = t.only((*sweepCell).ran)
 	notes := []string{
-		t.workloadNote(), t.faultsNote(), t.resendNote(), t.optionsNote(), t.windowNote(), t.capacityNote(),
-		t.roundTripNote(),
+		t.workloadNote(), t.faultsNote(), t.resendNote(), t.optionsNote(), t.tickNote(), t.windowNote(),
+		t.capacityNote(), t.roundTripNote(),
 	}
 	return strings.Join(slices.DeleteFunc(notes, func(note string) bool { return note == "" }), " ")
 }
+
+// Conditions words the workload, the faults and the settings of some runs as the caption of a sweep does. The runs
+// need no results.
+func Conditions(points []measure.SweepRun) string {
+	t := totalsOf(points)
+	return sentences(t.workloadNote(), t.faultsNote(), t.optionsNote(), t.tickNote())
+}
+
+// tickNote names a tick that is not ZooKeeper's default, since a session expires up to one tick late.
+func (t *SweepTotals) tickNote() string {
+	tickOf := func(c *sweepCell) time.Duration { return cmp.Or(c.Workload, &measure.Workload{}).Tick }
+	text := t.only(func(c *sweepCell) bool { return !c.Real }).byLock(func(lock *SweepTotals) string {
+		if !lock.some(func(c *sweepCell) bool { return tickOf(c) > 0 }) {
+			return ""
+		}
+		return lock.settingText(func(c *sweepCell) string { return durationLabel(cmp.Or(tickOf(c), usualTick).Seconds()) })
+	})
+	if text == "" {
+		return ""
+	}
+	return "ZooKeeper's tick, by default " + durationLabel(usualTick.Seconds()) + ": " + text + "."
+}
+
+const usualTick = 2 * time.Second
 
 // settings names what a caption says of a cell's workload, by the quantity that varies it.
 var settings = []struct {

@@ -11,6 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
 // workloadOf sums up what the clients of a scenario do with a lock.
@@ -49,7 +50,7 @@ func workloadOf(s *scenarios.Scenario, lock impl.Entry) *measure.Workload {
 	expectation, _ := s.Expects(lock.Name)
 	maps.Copy(w.Options, expectation.Knobs)
 	w.Faults = faultsOf(s, expectation)
-	w.NoResend = trial.LacksResends(s, lock)
+	w.NoResend, w.Tick = trial.LacksResends(s, lock), runner.UnusualTick(s)
 	return w
 }
 

@@ -83,6 +83,8 @@ type client struct {
 	resumesLoop bool
 	// nextCall is set in a process that only goes on with the last step of the program.
 	nextCall *nextCall
+
+	connectsAt time.Duration // see drawConnectTime
 }
 
 // errStop ends a program: the machine has crashed or the run is over.
@@ -95,7 +97,7 @@ func (r *run) newClient(node *sim.Node, program string, owner impl.Owner, before
 	c := &client{
 		run: r, node: node, process: p, owner: owner, identity: owner.String(), number: len(r.recorder.threads),
 		program: r.scenario.Programs[program], stream: r.world.Stream("workload/" + program), link: noLink{},
-		machine: slices.Index(r.world.Nodes(), node), name: program,
+		machine: slices.Index(r.world.Nodes(), node), name: program, connectsAt: r.drawConnectTime(node),
 	}
 	c.calls.Process, c.calls.Machine, c.calls.Clock = c.number, node.Name(), p.Clock().Now
 	r.recorder.threads = append(r.recorder.threads, c)
@@ -127,7 +129,8 @@ func (r *run) newClient(node *sim.Node, program string, owner impl.Owner, before
 		}
 		return err
 	}
-	if r.entry.Library || r.connectsItself() { // its constructor may connect, so its machine calls it
+	// Such a constructor may connect, so its machine calls it.
+	if r.entry.Library || r.connectsItself() || c.connectsAt != 0 {
 		return c, nil
 	}
 	return c, c.newLock()
@@ -156,6 +159,7 @@ func (r *run) knobs(machine string) map[string]string {
 
 // connect opens the connections before the run begins.
 func (c *client) connect() {
+	c.awaitConnectTime()
 	ctx := c.process.Context()
 	c.link.open(ctx)
 	_ = c.store.Connect(ctx)

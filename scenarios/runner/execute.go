@@ -120,7 +120,8 @@ func (r *run) execute(t *testing.T) *recording {
 	}
 	defer r.backend.prepare()()
 	config := sim.Config{
-		Seed: r.setup.Seed, Trace: r.setup.Trace, Latency: r.scenario.Latency, Preparation: preparation,
+		Seed: r.setup.Seed, Trace: r.setup.Trace, Latency: r.scenario.Latency,
+		Preparation:   preparation + r.sessionSpread(),
 		RuntimeTimers: r.setup.Transport == Wire, Taps: []sim.Tap{r.tap}, Contain: r.policy.contain,
 		CoalesceReads: r.scenario.Reads == scenarios.CoalescedReads, IgnoreBlocked: r.turn != nil,
 		LinuxTCP: r.rules.linuxTCP, BackOff: r.rules.tcpBacksOff,

@@ -28,6 +28,8 @@ type rules struct {
 	racesOnResume    bool // the seed draws which of the two comes first
 	usualSyncTimeout bool // an ensemble has ZooKeeper's usual sync limit unless the scenario states one
 	drawsTickPhase   bool
+	defaultTick      bool // the tick is ZooKeeper's default, unless the session or a stated sync limit needs another
+	drawsSessionAges bool // each client connects at a time of its own, so the seed draws the phase of its pings
 
 	// Shortcuts.
 	oversleeps       bool // waiters may skip attempts, and the run may be brief
@@ -94,6 +96,8 @@ var ruleRows = []ruleRow{
 		r.linuxTCP, r.usualSyncTimeout, r.drawsTickPhase = true, true, true
 		r.waitsUntilStuck, r.lossExtendsBounds = true, true
 	}},
+	// "timing: 3": the same commands, after 70aa7684.
+	{fromTiming(scenarios.DefaultZooKeeperTiming), func(r *rules) { r.defaultTick, r.drawsSessionAges = true, true }},
 }
 
 func fromTiming(first int) func(*scenarios.Scenario) bool {

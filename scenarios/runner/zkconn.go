@@ -76,6 +76,7 @@ func (l *zooKeeperLink) dial() error {
 	provider := c.hosts()
 	conn, events, err := zk.Connect([]string{scenarios.ZooKeeperMachine}, c.run.scenario.Lease,
 		zk.WithDialer(func(network, address string, timeout time.Duration) (net.Conn, error) {
+			c.awaitConnectTime()
 			ctx := p.Context()
 			if provider.Len() > 1 || c.run.rules.limitsDials { // who has but one server waits for it
 				limited, cancel := impl.WithTimeout(ctx, p.Clock(), timeout)

@@ -17,9 +17,6 @@ import (
 // zooKeeperPort is where clients dial the machines: the port of a real one.
 const zooKeeperPort = ":2181"
 
-// ticksPerLease makes the lease of a scenario a session time-out that the server grants: it must be 2 to 20 ticks.
-const ticksPerLease = 4
-
 // zooKeeper is the ZooKeeper machine of a run, or an ensemble.
 type zooKeeper struct {
 	run      *run
@@ -72,13 +69,8 @@ func (z *zooKeeper) build() {
 	}
 }
 
-func (z *zooKeeper) syncTimeout() time.Duration {
-	s := z.run.scenario
-	if z.run.rules.usualSyncTimeout && s.SyncLimit == 0 {
-		return cmp.Or(s.SyncTimeout, usualSyncTicks*zookeeper.DefaultTick)
-	}
-	return s.SyncTimeout
-}
+func (z *zooKeeper) syncTimeout() time.Duration { return z.run.rules.syncTimeout(z.run.scenario) }
+func (z *zooKeeper) tick() time.Duration        { return z.run.rules.tick(z.run.scenario) }
 
 // phase is the same on all machines of an ensemble, since only the leader expires sessions.
 func (z *zooKeeper) phase() time.Duration {
@@ -86,17 +78,6 @@ func (z *zooKeeper) phase() time.Duration {
 		return 0
 	}
 	return sim.NewStream(z.run.setup.Seed, "zookeeper/phase").Duration(sim.Range{Max: z.tick()}).Truncate(time.Millisecond)
-}
-
-// ZooKeeper's usual syncLimit and maxSessionTimeout.
-const usualSyncTicks, mostSessionTicks = 5, 20
-
-func (z *zooKeeper) tick() time.Duration {
-	tick := z.run.scenario.SessionTimeout() / ticksPerLease
-	if timeout := z.syncTimeout(); timeout != 0 {
-		return min(tick, timeout/usualSyncTicks)
-	}
-	return tick
 }
 
 func (z *zooKeeper) newMachine(name string) (machine *zookeeper.Machine) {

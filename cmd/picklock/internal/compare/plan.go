@@ -95,7 +95,7 @@ func (t *table) cellFor(l lock, col *column, maker *cases.Maker) (*cell, error) 
 	}
 	s.BlackBox, s.AsDeployed, s.RealTiming = true, true, true
 	if col.OfUser { // the built-in cases aim at one phase of ZooKeeper's tick
-		s.Timing = scenarios.MeasuredTiming
+		s.Timing = scenarios.DefaultZooKeeperTiming
 	}
 	if s.Servers > 1 && !l.entry.Library {
 		s.StaggerFailures = true

@@ -50,6 +50,11 @@ func ParseAxis(name, from, to, step string) (Axis, error) {
 	return Axis{Magnitude: m, From: min(values[0], values[1]), To: max(values[0], values[1]), Step: values[2]}, nil
 }
 
+// Ends are the first and the last value of the axis.
+func (a *Axis) Ends() []scenarios.Variation {
+	return []scenarios.Variation{a.Magnitude.at(a.From), a.Magnitude.at(a.To)}
+}
+
 // magnitudeOf takes the unit of the first value that has one, unless that is zero. Plain numbers are whole unless one
 // has a point.
 func magnitudeOf(q scenarios.Quantity, values []string) *Magnitude {

@@ -15,6 +15,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
 const (
@@ -34,6 +35,7 @@ type envelopeCommand struct {
 	search envelope.Envelope
 	folder string
 	names  []string // of the axes, and then the labels of the formulas
+	varied []envelope.Axis
 }
 
 // NewEnvelope makes the command envelope.
@@ -123,10 +125,27 @@ func (e *envelopeCommand) run(cmd *cobra.Command, args []string) error {
 	for _, note := range notes {
 		cli.WriteLine(cmd.ErrOrStderr(), "note: ", note)
 	}
+	e.varied = axes
 	if len(axes) == 2 {
 		return e.grid(cmd, axes[0], axes[1])
 	}
 	return e.bisect(cmd, axes[0])
+}
+
+// describe words the conditions as those of a sweep over the ends of the axes.
+func (e *envelopeCommand) describe() (string, error) {
+	sweep := campaign.Sweep{
+		Entrants: []campaign.Entrant{{Scenario: e.search.Scenario, Implementation: e.search.Implementation}},
+		Locks:    e.search.Locks, GateView: e.gateView,
+	}
+	for _, axis := range e.varied {
+		sweep.Variations = append(sweep.Variations, axis.Ends())
+	}
+	points, err := sweep.Points()
+	if err != nil {
+		return "", err
+	}
+	return chart.Conditions(points), nil
 }
 
 func (e *envelopeCommand) axes(cmd *cobra.Command) ([]envelope.Axis, error) {

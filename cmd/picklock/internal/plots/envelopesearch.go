@@ -84,8 +84,15 @@ func (e *envelopeCommand) bisect(cmd *cobra.Command, axis envelope.Axis) error {
 
 // writeFigure says in the figure how the runs differ from those of compare, and from a real network.
 func (e *envelopeCommand) writeFigure(out io.Writer, s *scenarios.Scenario, draw func() (*chart.Figure, error)) error {
+	conditions, err := e.describe()
+	if err != nil {
+		return cli.Internal(err)
+	}
 	figure, err := draw()
 	lock, _ := e.search.Locks.Lookup(e.search.Implementation) // the search has found it
+	if err == nil {
+		figure = figure.WithRemark(conditions)
+	}
 	if err == nil && trial.LacksResends(s, lock) {
 		figure = figure.WithRemark(chart.NoResendNote)
 	}

@@ -38,6 +38,9 @@ type sweepCommand struct {
 
 	predicted []string
 	gateView  bool
+
+	// found is the first run that showed what is counted.
+	found *measure.SweepRun
 }
 
 // What a sweep takes by default, and the table that it writes.
@@ -266,6 +269,9 @@ func (s *sweepCommand) perform(cmd *cobra.Command, sweep *campaign.Sweep, totals
 			return cli.Usage("%s: %s", run.Implementation, problem)
 		}
 		run.RoundTrip = s.real.trips[run.Implementation]
+		if s.found == nil && run.Found() {
+			s.found = &run
+		}
 		if err := totals.Add(run); err != nil {
 			return cli.Internal(err)
 		}
@@ -316,6 +322,9 @@ func (s *sweepCommand) write(
 		scenarios.ScenarioFile, SweepPageFile)
 	if s.find != "" {
 		fmt.Fprintf(out, "the plot for --find %s is %q\n", s.find, findPlot)
+	}
+	if err := s.keepFound(out, folder, sweep); err != nil {
+		return cli.Internal(err)
 	}
 	sayIncomplete(out, totals)
 	if failed != nil {

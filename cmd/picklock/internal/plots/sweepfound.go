@@ -1,0 +1,41 @@
+package plots
+
+import (
+	"fmt"
+	"io"
+	"path/filepath"
+	"strconv"
+
+	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/scenarios/strategy"
+)
+
+// foundFile is the scenario of the first run that a sweep has counted. The sweep's own scenario lacks the varied values,
+// and would get the excuses of a gate.
+const foundFile = "found.yaml"
+
+// keepFound saves that scenario, and prints the command that repeats and explains its run.
+func (s *sweepCommand) keepFound(out io.Writer, folder string, sweep *campaign.Sweep) error {
+	run, file := s.found, filepath.Join(folder, foundFile)
+	if run == nil {
+		return nil
+	}
+	if err := disk.ReplaceText(file, run.ScenarioText); err != nil {
+		return fmt.Errorf("cannot write %s: %w", file, err)
+	}
+	seed := strconv.FormatUint(run.Seed, 10)
+	words := []string{"hunt", file, "--impl", run.Implementation, "--seeds", seed + "-" + seed}
+	words = append(words, "--strategy", strategy.Uniform)
+	if sweep.Transport == runner.Wire && s.flags.In.Pkg == nil {
+		words = append(words, "--transport", string(runner.Wire))
+	}
+	if s.flags.In.Pkg != nil {
+		words = append(words, "--oversleep=false")
+	}
+	fmt.Fprintf(out, "to see the first run that was found, with %s:\n  %s\n", visible.Line(run.Varied()),
+		s.flags.In.Again(words...))
+	return nil
+}
