@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"hash/fnv"
 	"math"
 	"strings"
@@ -14,7 +15,8 @@ import (
 // memory defines the states of an exhaustive search. It sees the servers' data and the clients' timers, but not the
 // lock's variables. It assumes that these depend only on the results of earlier calls, on the messages since the
 // latest acquire began, and on three times: the start of the current call, the deadline of the hold, and the sending
-// of a pending request. Random walks test that assumption; see strategy.Explorer.
+// of a pending request. A lock that asks a time server also remembers the timestamps that its current call last wrote
+// and read. Random walks test that assumption; see strategy.Explorer.
 type memory struct {
 	run     *run
 	servers serverState
@@ -24,6 +26,7 @@ type memory struct {
 	before  map[uint64][2]uint64 // by connection: the state on which the latest reply depends
 	// tokensTold says that the server's state determines fencing tokens.
 	tokensTold bool
+	stamp      int64 // the latest timestamp that split has met
 }
 
 // recollection is the assumed state of a client.
@@ -36,6 +39,8 @@ type recollection struct {
 	requests uint64
 	heard    time.Duration // its latest delivery
 	since    time.Duration // when the request for that was sent
+
+	wrote, read int64 // Unix milliseconds; 0 = none
 }
 
 // noTime stands for a time that no longer matters.
@@ -58,6 +63,7 @@ func (m *memory) of(node *sim.Node) *recollection {
 
 func (m *memory) Sent(message *sim.Message) (says, times uint64) {
 	says = hashText(message.From().Name() + ">" + message.To().Name() + " " + message.What())
+	m.stamp = 0
 	for _, arg := range message.Args {
 		text, left := m.split(arg)
 		says, times = fold(says, hashText(text)), fold(times, left)
@@ -78,14 +84,18 @@ func (m *memory) Sent(message *sim.Message) (says, times uint64) {
 			asked = c.since // a follow-up of the same operation
 		}
 		c.asked[message.Conn()] = &roundTrip{asked, true}
-		c.recent = fold(c.recent, says)
+		c.recent, c.wrote = fold(c.recent, says), cmp.Or(m.stamp, c.wrote)
 	}
 	return says, times
 }
 
 func (m *memory) Handed(message *sim.Message, says uint64) {
 	if !message.Reply {
+		m.stamp = 0
 		content, times := m.servers.answer(message)
+		if c := m.of(message.From()); c != nil && message.To().Name() != scenarios.TimeServerMachine {
+			c.read = m.stamp
+		}
 		m.before[message.Conn()] = [2]uint64{content, times}
 		return
 	}
@@ -119,7 +129,7 @@ func (m *memory) event(e *history.Event) {
 	if m.tokensTold {
 		token = 0
 	}
-	c.began = noTime
+	c.began, c.wrote, c.read = noTime, 0, 0
 	if e.Type == history.Invoke {
 		c.began = m.run.world.Now()
 	} else if !e.StandsAlone() {
@@ -181,6 +191,9 @@ func (m *memory) client(c *client) uint64 {
 		return 2
 	}
 	state := fold(r.past, r.recent, m.ago(r.began), m.run.world.Stream("random/"+c.node.Name()).Draws())
+	if m.run.entry.TimeServer {
+		state = fold(state, m.until(r.wrote), m.until(r.read))
+	}
 	timers := c.node.Timers()
 	for _, at := range timers {
 		state = fold(state, m.ago(at))
@@ -218,9 +231,21 @@ func (m *memory) ago(at time.Duration) uint64 {
 	return uint64(m.run.world.Now()/tick - at/tick)
 }
 
+// until returns the distance of a timestamp from now.
+func (m *memory) until(stamp int64) uint64 {
+	if stamp == 0 || m.tick == 0 {
+		return math.MaxInt64
+	}
+	return uint64(stamp - m.nowMillis())
+}
+
+func (m *memory) nowMillis() int64 {
+	return m.run.world.Node(scenarios.StoreMachine).Wall().UnixMilli()
+}
+
 // split masks the Unix millisecond timestamps in a text, and hashes them relative to now.
 func (m *memory) split(text string) (rest string, times uint64) {
-	now := m.run.world.Node(scenarios.StoreMachine).Wall().UnixMilli()
+	now := m.nowMillis()
 	digits, number := 0, int64(0)
 	for i := range len(text) + 1 {
 		if i < len(text) && '0' <= text[i] && text[i] <= '9' {
@@ -228,7 +253,7 @@ func (m *memory) split(text string) (rest string, times uint64) {
 			continue
 		}
 		if away := number - now; digits > 9 && digits < 16 && max(away, -away) < scenarios.MaxSpan.Milliseconds() {
-			times = fold(times, uint64(away), uint64(i))
+			times, m.stamp = fold(times, uint64(away), uint64(i)), number
 			text = text[:i-digits] + strings.Repeat("t", digits) + text[i:]
 		}
 		digits, number = 0, 0

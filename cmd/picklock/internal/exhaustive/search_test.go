@@ -46,6 +46,19 @@ faults: |
 until: 12h
 `
 
+// takeOver has the GETSET lock write a record some round trips after it has read the time for it.
+const takeOver = `
+name: take-over
+lock: {lease: 20ms}
+clients: 2
+network: 1ms..2ms
+program:
+  c1: [lock, work 30ms, unlock]
+  c2: [wait 40ms, try, work 5ms, unlock]
+faults: crash c1 at 12ms
+until: 200ms
+`
+
 // world loads a scenario by name or from its text.
 func world(t *testing.T, text string) *scenarios.Scenario {
 	t.Helper()
@@ -161,6 +174,14 @@ func TestCorrectLocksAreComplete(t *testing.T) {
 		if last.Sampled == 0 || last.Covered != last.Sampled || last.Checked != last.Checks || last.States != r.States {
 			t.Errorf("%s: the progress ends at %+v", c[1], last)
 		}
+	}
+}
+
+func TestStatesHaveTheTimestampsOfACall(t *testing.T) {
+	long.ForChange(t)
+	wanted := runner.Wanted{Property: checker.MutualExclusion}
+	if r := run(t, Search{Scenario: world(t, takeOver), Implementation: "redis/getset", Wanted: wanted}); !r.Complete() {
+		t.Errorf("%+v", r)
 	}
 }
 
