@@ -73,6 +73,8 @@ type variedFault struct {
 	// number is the index of the ? in normalFault.numbers; -1 if it is in the odds.
 	number int
 	absent bool // the value is zero, and the members have some other size
+	// direction is that of the name in the scenario before it was varied.
+	direction string
 }
 
 // replaces returns the indices of the faults that mean the same as a member: all that differ only in the varied
@@ -125,9 +127,11 @@ func (s *Scenario) VariedFaults(q Quantity) []faults.Template {
 // NotesOnVaried names the faults of a lock that a varied quantity has not replaced, although they have a similar effect
 // on the same machines. A result then applies to their sum.
 func (s *Scenario) NotesOnVaried(q Quantity, implementation string) (notes []string) {
-	if direction := q.Direction(s, implementation); direction != "" {
-		notes = append(notes, fmt.Sprintf("the values of %q run with a minus sign, since the scenario has that clock %s", q,
-			direction))
+	for _, v := range s.variedFaults {
+		if v.name == q && v.direction != "" {
+			notes = append(notes, fmt.Sprintf("the values of %q run with a minus sign, since the scenario has that clock %s", q,
+				v.direction))
+		}
 	}
 	e, _ := s.Expects(implementation)
 	for _, t := range s.FaultsFor(e) {

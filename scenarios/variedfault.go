@@ -164,7 +164,9 @@ func (v Variation) withFault(s *Scenario, implementation string) (*Scenario, err
 	if err != nil {
 		return nil, err
 	}
-	fault := variedFault{name, s.membersOf(template), v.Quantity.variedNumber(template, s.Lease), absent}
+	fault := variedFault{
+		name, s.membersOf(template), v.Quantity.variedNumber(template, s.Lease), absent, name.Direction(s, implementation),
+	}
 	with := *s
 	with.Faults, with.Implementations = fault.writtenInto(s.Faults), slices.Clone(s.Implementations)
 	with.variedFaults = append(slices.Clone(s.variedFaults), fault)

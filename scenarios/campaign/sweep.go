@@ -278,6 +278,9 @@ func (e Entrant) directions(values []scenarios.Variation) map[string]string {
 			all[string(v.Quantity)] = direction
 		}
 	}
+	if len(all) == 0 {
+		return nil
+	}
 	return all
 }
 
