@@ -125,7 +125,7 @@ func (s *Scenario) VariedFaults(q Quantity) []faults.Template {
 }
 
 // NotesOnVaried names the faults of a lock that a varied quantity has not replaced, although they have a similar effect
-// on the same machines. A result then applies to their sum.
+// on the same machines. A result then applies to their sum. It also says if the values run with a minus sign.
 func (s *Scenario) NotesOnVaried(q Quantity, implementation string) (notes []string) {
 	for _, v := range s.variedFaults {
 		if v.name == q && v.direction != "" {
