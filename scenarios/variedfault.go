@@ -37,8 +37,8 @@ func (q Quantity) shortFault() (form faultForm, node string, ok bool) {
 }
 
 // Resolve turns a short name such as "skew c2" into the fault of that kind that the scenario has for a lock, with ? for
-// its number. A clock is ahead or fast, unless no number of that fault is positive; see Direction. Any other quantity is
-// returned as it is.
+// its number. A clock is ahead or fast, unless no number of that fault is positive; see Direction. Any other
+// quantity is returned as it is.
 func (q Quantity) Resolve(s *Scenario, implementation string) (Quantity, error) {
 	form, node, short := q.shortFault()
 	if !short {

@@ -184,10 +184,10 @@ var sweepKinds = []sweepKind{
 	meanWait(writersKind, " of writers", "it needs the waits of readers and writers", writers),
 	{
 		name: leaderlessKind, title: "Time without a leader", column: "longest_leaderless_s", simulated: true,
-		y: axis{label: "longest time without a leader (s)", ticks: decimals}, subjects: loopsOnly,
+		y: waitAxis("time without a leader"), subjects: loopsOnly,
 		none: "no leader ended or was replaced", having: "the end of a leader",
-		note: "From a leader's crash or return, or else from its last duty, to the next leader's first duty or the end of " +
-			"the run. ",
+		note: "The longest of each run, from a leader's crash or return, or else from its last duty, to the next duty " +
+			"or the end of the run. ",
 		ofRun: func(m *measure.Summary) (float64, bool) {
 			return time.Duration(m.Loop.Leaderless.Quantile(1000)).Seconds(), len(m.Loop.Leaderless) > 0
 		},

@@ -227,9 +227,6 @@ func (t *SweepTotals) placeText(g gap) string {
 // placeTextWith is placeText with a suffix for each value.
 func (t *SweepTotals) placeTextWith(g gap, suffix func(*sweepCell) string) string {
 	lock := t.lockText(g)
-	if len(g.points) > mostNamedPoints {
-		return fmt.Sprintf("%s at %d points", lock, len(g.points))
-	}
 	var values []string
 	for _, c := range g.points {
 		value := c.valueLabel()
@@ -238,6 +235,9 @@ func (t *SweepTotals) placeTextWith(g gap, suffix func(*sweepCell) string) strin
 		}
 		values = append(values, value+suffix(c))
 	}
-	return fmt.Sprintf("%s at %s = %s", lock, t.quantityLabel(g.points[0].Quantity),
-		quantity.List(slices.Compact(values)))
+	values = slices.Compact(values) // the stuck and the working runs of a point can both be named
+	if len(values) > mostNamedPoints {
+		return fmt.Sprintf("%s at %d points", lock, len(values))
+	}
+	return fmt.Sprintf("%s at %s = %s", lock, t.quantityLabel(g.points[0].Quantity), quantity.List(values))
 }

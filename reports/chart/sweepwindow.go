@@ -129,7 +129,7 @@ func (c *sweepCell) lacksWaitsByStarvation(check *windowCheck) bool {
 // starves is false for a short window, which a client of a fair lock can spend in the queue.
 func (c *sweepCell) starves() bool { return c.Starved > 0 && !c.hasFewerRounds(fewestRounds) }
 
-// starvation names the points at which a client starved, for the figures of waits and of fairness; "" if there are none.
+// starvation names the points at which a client starved, for figures of waits and fairness; "" if there are none.
 func (t *SweepTotals) starvation(check *windowCheck) string {
 	starving := t.only((*sweepCell).starves)
 	gaps := starving.gaps(shortfall{runs: func(c *sweepCell) int { return c.Measured }})

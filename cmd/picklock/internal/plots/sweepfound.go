@@ -13,8 +13,8 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 )
 
-// foundFile is the scenario of the first run that a sweep has counted. The sweep's own scenario lacks the varied values,
-// and would get the excuses of a gate.
+// foundFile is the scenario of the first run that a sweep has counted. The sweep's own scenario lacks the varied
+// values, and would get the excuses of a gate.
 const foundFile = "found.yaml"
 
 // keepFound saves that scenario, and prints the command that repeats and explains its run.
