@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -195,6 +196,8 @@ func (g *generator) compareFigure(s *scenarios.Scenario, totals *chart.SweepTota
 	}
 }
 
+var computedInIntegers = regexp.MustCompile(`jain|mean|readers|writers`)
+
 // compareLine allows for the rounding of each cell.
 func (g *generator) compareLine(s *scenarios.Scenario, file string, got line, want row, columns []string) {
 	slices.Sort(columns)
@@ -206,7 +209,7 @@ func (g *generator) compareLine(s *scenarios.Scenario, file string, got line, wa
 		number, err := strconv.ParseFloat(got[name], 64)
 		_, decimals, _ := strings.Cut(got[name], ".")
 		tolerance := 0.51*math.Pow(10, -float64(len(decimals))) + 1e-8
-		if strings.Contains(file+name, "jain") || strings.Contains(file+name, "mean") { // computed in integers
+		if computedInIntegers.MatchString(file + name) {
 			tolerance += 2e-5
 		}
 		if (got[name] == "") != math.IsNaN(value) || got[name] != "" && (err != nil || math.Abs(number-value) > tolerance) {
