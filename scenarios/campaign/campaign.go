@@ -13,6 +13,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/internal/explain/severity"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/final"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 )
@@ -149,8 +150,8 @@ func (row *Row) Setup(seed uint64) runner.Setup {
 		Scenario: row.Scenario, Implementation: row.Implementation, Locks: row.Locks, Seed: seed,
 		Transport: row.Transport, Strategy: row.Strategy,
 		Oversleep: oversleepOf(row.Scenario, seed, row.Oversleep, row.Sparing, row.Brief),
-		// A journal can have run without the baseline with which it is merged.
-		WholeFlood: row.wholeFlood && row.CutShort.Seeds == 0,
+		// The results say how the seeds ran, also if they come from a journal with another baseline or release.
+		WholeFlood: row.CutShort.Seeds == 0 && (row.wholeFlood || row.complete()),
 	}
 }
 
@@ -236,11 +237,19 @@ func (c *Campaign) rows() ([]*Row, error) {
 			if c.Until != nil {
 				row.Expectation, row.Stated = scenarios.Expectation{Faults: row.Expectation.Faults}, false
 			}
-			row.wholeFlood = c.AcceptsAll || row.mayPassWithViolation()
+			row.wholeFlood = c.needsWholeRuns() || row.mayPassWithViolation()
 			rows = append(rows, row)
 		}
 	}
 	return rows, nil
+}
+
+// needsWholeRuns reports whether a violation may be accepted later, as by the merge of a shard, or whether a search is
+// for something that only a whole run shows.
+func (c *Campaign) needsWholeRuns() bool {
+	return c.AcceptsAll || !c.Shard.Whole() || slices.ContainsFunc(c.Until, func(w runner.Wanted) bool {
+		return w.Property != "" && !final.Has(w.Property)
+	})
 }
 
 // mayPassWithViolation reports whether a row accepts or expects violations.

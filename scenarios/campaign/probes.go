@@ -48,7 +48,8 @@ func Warnings(rows []*Row) []Warning {
 // Fails reports whether a warning is a violation in this row.
 func (row *Row) Fails(name scenarios.Warning) bool {
 	strict := row.Strict && name == row.Scenario.Warning || slices.Contains(row.StrictWarnings, name)
-	return strict && !row.Accepts(string(name))
+	isFormerDefect := func(k KnownDefect) bool { return accepted.BecameWarning(k.Name, string(name)) }
+	return strict && !row.Accepts(string(name)) && !slices.ContainsFunc(row.Accepted, isFormerDefect)
 }
 
 // Warned are the seeds that showed a warning.

@@ -85,7 +85,7 @@ func (s *baseRunner) takeSteps(base plan.StepCase) (facts survey.BaseRunFacts, e
 // the result. It is given the history of a base run that has used up its requests.
 func (s *baseRunner) refuseFlood(c plan.StepCase, h *history.History) error {
 	hasEntered := slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Node == plan.Actor && enters(&e) })
-	if !s.endsAtFlood() || !hasEntered {
+	if !hasEntered {
 		return nil
 	}
 	if _, violated := endOfFirstViolations(h); c.Step != nil && !violated {
@@ -95,11 +95,7 @@ func (s *baseRunner) refuseFlood(c plan.StepCase, h *history.History) error {
 	if err != nil {
 		return err
 	}
-	rec, flood := whole.executeUpToFlood(s.t)
-	if flood == "" {
-		return nil
-	}
-	if _, violated := endOfFirstViolations(rec.history); violated {
+	if flood := whole.executeUpToViolation(s.t).outcome.CutShort; flood != "" {
 		return fmt.Errorf("the case %s has a violation, and then %s", c.Name(), flood)
 	}
 	return nil

@@ -1,13 +1,14 @@
 package runner
 
 import (
+	"errors"
 	"fmt"
-	"slices"
 	"testing"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/scenarios/internal/final"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -19,12 +20,31 @@ const floodPart = 20
 // flood is too costly. This only saves time, and changes no result.
 const tracedPart = 200
 
-// executeUpToViolation executes the case. A run that floods after a violation is made again, and ends with the
+// executeUpToViolation executes the case. A gate's run that floods after a violation is made again, and ends with the
 // violation. The checker runs between the executions, so that it cannot change a trace.
 func (c *testCase) executeUpToViolation(t *testing.T) *recording {
-	if !c.endsAtFlood() {
+	if !c.policy.contain || !c.rules.endsAtFlood {
 		return newRun(c).execute(t)
 	}
+	if !c.mayPassWithViolation() {
+		return c.executeWithinShare(t)
+	}
+	// A run that exceeds the limit cannot pass, and its violation must not be lost. A saved run stays as it was.
+	rec := newRun(c).execute(t)
+	if errors.Is(rec.outcome.Err, ErrTooLong) && !c.setup.FixedPlan {
+		if _, violated := endOfFirstViolations(rec.history); violated {
+			return c.executeWithinShare(t)
+		}
+	}
+	return rec
+}
+
+// mayPassWithViolation says that a run should not be cut short, since it could then not pass.
+func (c *testCase) mayPassWithViolation() bool {
+	return c.setup.WholeFlood || len(c.entry.Known) > 0 && !c.setup.FixedPlan
+}
+
+func (c *testCase) executeWithinShare(t *testing.T) *recording {
 	r, isTraced := newRun(c), c.setup.Trace == sim.Full
 	if isTraced {
 		r.setup.Trace, r.setup.BreakAt = sim.HashOnly, nil
@@ -71,13 +91,6 @@ func (r *run) executeUpTo(t *testing.T, describe func() string) (rec *recording,
 	return rec, flood
 }
 
-// endsAtFlood is false for a measurement, and for a lock with accepted defects, since a run that is cut short is never
-// a pass. A saved run says for itself whether it was.
-func (c *testCase) endsAtFlood() bool {
-	mayBeAccepted := len(c.entry.Known) > 0 && !c.setup.FixedPlan
-	return c.policy.contain && c.rules.endsAtFlood && !mayBeAccepted && !c.setup.WholeFlood
-}
-
 // exceeds returns a function that describes the workload once it has used a part of the limit on events.
 func (r *run) exceeds(part int) func() string {
 	return func() string {
@@ -92,11 +105,6 @@ func (r *run) exceeds(part int) func() string {
 func (r *run) usedEvents() int64 {
 	bySteps := int64(r.runaway.steps) * int64(r.eventLimit) / int64(r.stepLimit())
 	return max(int64(len(r.recorder.history.Events)), bySteps)
-}
-
-// finalProperties are those whose violations no later event can undo.
-var finalProperties = []checker.Property{
-	checker.MutualExclusion, checker.OneLeader, checker.GrantExclusivity, checker.ReleaseByOwner, checker.OncePerPeriod,
 }
 
 // endOfFirstViolations is when a history has shown the first violation of each final property that it violates.
@@ -117,7 +125,7 @@ func endOfFirstViolations(h *history.History) (end time.Duration, violated bool)
 // onlyFinalViolations drops the verdicts that a run which was cut short cannot give.
 func onlyFinalViolations(verdicts []checker.Verdict) []checker.Verdict {
 	for i, v := range verdicts {
-		if !v.Skipped && (v.Result != checker.Violated || !slices.Contains(finalProperties, v.Property)) {
+		if !v.Skipped && (v.Result != checker.Violated || !final.Has(v.Property)) {
 			verdicts[i] = checker.Verdict{Property: v.Property, Result: checker.Unknown, Why: "the run was cut short"}
 		}
 	}

@@ -42,15 +42,15 @@ func (r *run) awaitOpenCalls() {
 	}
 	account, lastEvent := r.account, r.runaway.allSteps+openCallEvents
 	defer func() { r.account = account }()
+	broken := func() bool { return r.over() || r.world.Failed() != nil }
+	isSpent := func() bool { return r.runaway.allSteps > lastEvent }
 	progressed := func() bool {
-		return r.over() || r.world.Failed() != nil ||
-			slices.ContainsFunc(open, func(call openCall) bool { return !call.IsUnderWay() })
+		return broken() || slices.ContainsFunc(open, func(call openCall) bool { return !call.IsUnderWay() })
 	}
-	ended := func() bool { return progressed() || r.runaway.allSteps > lastEvent }
 	r.seal()
 	start := r.world.Now()
 	patience := max(openCallPatience, 2*start)
-	r.world.RunUntil(start+patience, ended)
+	r.world.RunUntil(start+patience, func() bool { return progressed() || isSpent() })
 	if progressed() {
 		return
 	}
@@ -66,12 +66,15 @@ func (r *run) awaitOpenCalls() {
 	if waited < patience || len(overdue) == 0 {
 		return
 	}
-	r.world.RunUntil(r.world.Now()+openCallHorizon, ended)
-	if progressed() {
+	r.world.RunUntil(r.world.Now()+openCallHorizon, func() bool {
+		return broken() || isSpent() || !slices.ContainsFunc(overdue, openCall.IsUnderWay)
+	})
+	if broken() {
 		return
 	}
 	for _, call := range overdue {
-		if call.lastTimer <= r.world.Now() { // or that timer may still end the call's sleep
+		mayBeAsleep := call.lastTimer > r.world.Now()
+		if call.IsUnderWay() && !call.by.calls.Dead && !mayBeAsleep {
 			r.recorder.history.Events[call.Index-1].Endless = true
 			r.recorder.history.Header.Checks.OpenFor = patience
 		}

@@ -43,6 +43,11 @@ var unprovokedRows = []row{
 	{design: openCall("Job"), scenario: afterFailedWork, warning: scenarios.HungCall},
 	{design: openCall("SleepsBesideHeartbeat"), scenario: afterFailedWork, warning: scenarios.HungCall},
 	{design: openCall("PollsForFiveMinutes"), scenario: afterFailedWork, warning: scenarios.HungCall},
+	{
+		design: openCall("Job"), bug: "HangsBesideSleeper", defect: "stuck/open/silent", blames: "rest",
+		scenario: clients("run 200ms and fail", "wait 1s, run 200ms and fail", "wait 2s, run 50ms") +
+			"heal: 0s\nuntil: 3s\n",
+	},
 	{design: openCall("BlocksForAnHour"), scenario: afterFailedWork, warning: scenarios.HungCall},
 
 	// It ends in a programming error that its own code has not raised.

@@ -98,7 +98,13 @@ func PredateOversleep(entries []impl.KnownDefect) bool {
 func WasOverreported(name string, warnings []string) bool {
 	return name == cause.OfCrash(cause.Leak).Name ||
 		name == "errors/needless/acquire" && slices.Contains(warnings, "undeclared-error") ||
-		strings.HasPrefix(name, "stuck/open/") && slices.Contains(warnings, "hung-call")
+		slices.ContainsFunc(warnings, func(warning string) bool { return BecameWarning(name, warning) })
+}
+
+// BecameWarning reports whether seeds that had a defect in 70aa7684 can now have only a warning. Its entry then keeps
+// that warning from failing a strict test.
+func BecameWarning(defect, warning string) bool {
+	return warning == "hung-call" && strings.HasPrefix(defect, "stuck/open/")
 }
 
 // SignatureFor is the signature of a seed in the form in which an entry lists it.

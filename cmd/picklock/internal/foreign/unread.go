@@ -16,17 +16,22 @@ import (
 // These match what other recorders call a lease and a renewal, in lower case and without separators.
 var (
 	leaseKey = regexp.MustCompile(
-		`^(?:own)?(?:ttl|lease|expir(?:es|e|y|ation)(?:in|after)?)(time|duration|[num]?s|secs?|seconds|millis)?$`)
+		`^(?:own)?(?:ttl|lease|expir(?:es|e|y|ation)(?:in|after)?)` +
+			`(time|duration|[num]?s|(?:nano|micro|milli)(?:s|seconds)|secs?|seconds|mins?|minutes|hours)?$`)
 	renewalWord = regexp.MustCompile(strings.Join(renewals, "|") + `|extend|touch|^ping|expire`)
 )
 
-// maxUnreadLease keeps identifiers and dates from being read as leases.
-const maxUnreadLease = 24 * time.Hour
+// maxUnreadLease keeps identifiers and dates from being read as leases. A field with a unit in its name is no
+// identifier, so maxNamedLease only excludes dates.
+const maxUnreadLease, maxNamedLease = 24 * time.Hour, 365 * 24 * time.Hour
 
 // unitOfSuffix has the endings of leaseKey that name a unit.
 var unitOfSuffix = map[string]time.Duration{
 	"ns": time.Nanosecond, "us": time.Microsecond, "ms": time.Millisecond, "millis": time.Millisecond,
 	"s": time.Second, "sec": time.Second, "secs": time.Second, "seconds": time.Second,
+	"nanos": time.Nanosecond, "nanoseconds": time.Nanosecond, "micros": time.Microsecond,
+	"microseconds": time.Microsecond, "milliseconds": time.Millisecond,
+	"min": time.Minute, "mins": time.Minute, "minutes": time.Minute, "hours": time.Hour,
 }
 
 // leaseField is an unknown key with the unit of its numbers.
@@ -57,7 +62,11 @@ func (u unreadLease) length(unit time.Duration) time.Duration {
 	}
 	number, err := strconv.ParseFloat(u.text, 64)
 	nanoseconds := math.Round(number * float64(unit))
-	if err == nil && nanoseconds > 0 && nanoseconds <= float64(maxUnreadLease) {
+	longest := maxUnreadLease
+	if u.unit != 0 {
+		longest = maxNamedLease
+	}
+	if err == nil && nanoseconds > 0 && nanoseconds <= float64(longest) {
 		return time.Duration(nanoseconds)
 	}
 	return 0

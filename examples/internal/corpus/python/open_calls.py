@@ -1,4 +1,4 @@
-"""Correct jobs whose call stays open for long after its work has failed."""
+"""Jobs whose call stays open for long after its work has failed. All but the last are correct."""
 
 import threading
 import time
@@ -57,3 +57,11 @@ class PollsForFiveMinutes(Job):
 class BlocksForAnHour(Job):
     def rest(self) -> None:
         redis.Redis(self.m.host, self.m.port, socket_timeout=None).blpop(["repairs"], timeout=3600)
+
+
+class HangsBesideSleeper(Job):
+    def rest(self) -> None:
+        if self.db.incr("failures") == 1:
+            super().rest()
+        else:
+            threading.Event().wait()
