@@ -28,7 +28,7 @@ type openCall struct {
 	lastTimer time.Duration
 }
 
-// awaitOpenCalls lets the world go on. If all open calls outlast the patience or the events, it records them as overdue.
+// awaitOpenCalls lets the world go on. Open calls are overdue if all of them outlast the patience or the events.
 // It sets history.Event.Endless for those whose wait was simulated whole, and which nothing else explains.
 func (r *run) awaitOpenCalls() {
 	open := r.openCalls()

@@ -1,4 +1,5 @@
-// Package final knows the properties whose violations no later event can undo. A run that was cut short shows no others.
+// Package final knows the properties whose violations no later event can undo. A run that was cut short shows no
+// others.
 package final
 
 import (

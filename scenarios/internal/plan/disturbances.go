@@ -124,10 +124,13 @@ var laterDisturbances = []disturbance{
 	{name: "waiter-leaves", at: RequestStep, needs: only(behindHolder, queues), faultFree: true, apply: waiterLeaves},
 	{name: "expires-waiting", at: RequestStep, needs: only(behindHolder, queues), apply: expiresWaiting},
 	{name: "same-instant", at: WorkStep, needs: only(firstRole), faultFree: true, apply: sameInstant},
-	{name: "same-instant-try", at: WorkStep, needs: only(firstRole, isLock), faultFree: true, apply: func(s *script, at *Step) {
-		s.programs[Actor][0] = "try"
-		sameInstant(s, at)
-	}},
+	{
+		name: "same-instant-try", at: WorkStep, needs: only(firstRole, isLock), faultFree: true,
+		apply: func(s *script, at *Step) {
+			s.programs[Actor][0] = "try"
+			sameInstant(s, at)
+		},
+	},
 }
 
 func only(all ...precondition) []precondition { return all }

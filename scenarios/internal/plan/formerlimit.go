@@ -6,8 +6,8 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
-// This file selects no case of a new run. It recalls which cases earlier releases ran, since a journal names its results
-// by their place among those, and an accepted entry lists only what those have shown.
+// This file selects no case of a new run. It recalls which cases earlier releases ran, since a journal names its
+// results by their place among those, and an accepted entry lists only what those have shown.
 
 // FormerLimit is how many cases ran by default up to 70aa7684.
 const FormerLimit = 600
