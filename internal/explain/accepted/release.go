@@ -32,6 +32,7 @@ var additions = [][]string{
 		"loop-sequence-overflow",
 	},
 	{"late-start"}, // 006e92f2 and 70aa7684
+	{"late-reply", "loop-removed-node"},
 }
 
 // Counts reports whether the default seeds of a scenario of the suite are part of an entry's count.
