@@ -3,7 +3,6 @@ package locktest
 import (
 	"context"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -52,8 +51,9 @@ func BuildSelf(ctx context.Context, temporary func() string) (*Self, error) {
 	}
 	var messages strings.Builder
 	covering := build
-	covering.Flags = slices.Concat(build.Flags, coverFlags())
-	if testing.CoverMode() != "" && build.Rewrites(ctx, coveredPackages()) {
+	covered := build.coveredPackages(ctx)
+	covering.Flags = slices.Concat(build.Flags, coverFlags(covered))
+	if testing.CoverMode() != "" && build.Rewrites(ctx, covered) {
 		covering.Verbatim, self.Covering = true, filepath.Join(folder, "picklock-coverage.exe")
 		_, err = covering.Compile(ctx, self.Covering, &messages)
 	} else {
@@ -124,25 +124,6 @@ func VisibleFlags() (flags []string) {
 		}
 	}
 	return flags
-}
-
-// coverFlags instrument the same packages as in the running binary. Only then does it merge the workers' counters.
-func coverFlags() []string {
-	if testing.CoverMode() == "" {
-		return nil
-	}
-	flags := []string{"-covermode=" + testing.CoverMode()}
-	if covered := coveredPackages(); covered != nil {
-		flags = append(flags, "-coverpkg="+strings.Join(covered, ","))
-	}
-	return flags
-}
-
-// coveredPackages are those that -coverpkg has selected; nil without that flag.
-func coveredPackages() []string {
-	var selected struct{ ImportPaths []string }
-	_ = readJSON(filepath.Join(flag.Lookup("test.gocoverdir").Value.String(), "metafiles.txt"), &selected)
-	return selected.ImportPaths
 }
 
 func readJSON(name string, into any) error {

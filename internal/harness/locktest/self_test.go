@@ -225,6 +225,19 @@ func TestCoverage(t *testing.T) {
 	m.expect(map[string]string{"TaggedCounter": twoHolders})
 }
 
+// The go command writes no list of the covered packages if it tests only one.
+func TestCoverageFromAnotherPackage(t *testing.T) {
+	long.ForRelease(t)
+	m := newModule(t)
+	m.check(os.MkdirAll(filepath.Join(m.folder, "cover", "gate"), 0o777))
+	m.write("cover/lock.go", m.read("../../../examples/textbook/lock.go"))
+	m.write("cover/gate/gate_test.go", strings.NewReplacer(
+		"package textbook", "package gate\nimport \"locks/cover\"", "&Mutex", "&textbook.Mutex",
+	).Replace(m.read("../../../examples/textbook/lock_test.go")))
+	out := m.run("go", "test", "-coverpkg=./cover/...", "./cover/gate", "-picklock.scenario=contention")
+	m.match(out, `coverage: [1-9][\d.]+% of statements`)
+}
+
 func TestUsersOverlay(t *testing.T) {
 	long.ForRelease(t)
 	m := newModule(t)

@@ -37,7 +37,7 @@ func (b Build) checkSources(ctx context.Context, executable, scratch string) err
 	inherited := slices.DeleteFunc(slices.Clone(b.Flags), func(flag string) bool { return flag == smallBinary })
 	inherited = append(inherited, "-overlay="+b.overlayFile)
 	command := exec.Command("go", slices.Concat([]string{"test", "-c", "-vet=off", "-o", again}, flags, inherited,
-		coverFlags())...)
+		coverFlags(b.coveredPackages(ctx)))...)
 	command.Dir, command.Env = b.Folder, append(os.Environ(), env...)
 	err = run(ctx, command, io.Discard)
 	if ctx.Err() != nil {
