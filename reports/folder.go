@@ -264,7 +264,9 @@ func fill(dir string, run Run) error {
 	page := run.page(trace)
 	if page.Story != nil {
 		page.Story.Defect, page.Story.Rating = run.Defect, run.Rating
-		page.Story.Fix = cmp.Or(run.Fix, repair.Usual(run.Defect, run.Evidence != nil && run.Evidence.ZooKeeper))
+		onZooKeeper := run.Evidence != nil && run.Evidence.ZooKeeper
+		page.Story.Fix = cmp.Or(run.Fix, repair.Usual(run.Defect, onZooKeeper))
+		page.Story.CodeFile, page.Story.Code = repair.CodeFor(run.Defect, onZooKeeper)
 	}
 	if run.Hash != 0 {
 		page.Facts = append(page.Facts, spacetime.Fact{"hash", fmt.Sprintf("%016x", run.Hash)})

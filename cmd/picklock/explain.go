@@ -144,9 +144,23 @@ func writeExplanation(out io.Writer, name string) {
 	}
 	table.Wrap(out, "Why:  ", "      ", repair.Of(name).Why)
 	writeVariants(out, repair.Variants(name))
+	writeExcerpts(out, name)
 	if example := fixes.Example(name); example != "" {
 		fmt.Fprintf(out, "\nAn example in Python, in which m.work stands for the work and m.store for a database:\n\n%s",
 			example)
+	}
+}
+
+func writeExcerpts(out io.Writer, name string) {
+	for _, server := range []string{"Redis", "ZooKeeper"} {
+		file, code := repair.CodeFor(name, server == "ZooKeeper")
+		if code == "" {
+			continue
+		}
+		fmt.Fprintf(out, "\nA tested lock on %s avoids it like this (%s):\n\n", server, file)
+		for line := range strings.SplitSeq(strings.ReplaceAll(code, "\t", "    "), "\n") {
+			fmt.Fprintln(out, strings.TrimRight("    "+line, " "))
+		}
 	}
 }
 

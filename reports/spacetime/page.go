@@ -40,9 +40,11 @@ type Verdict struct {
 
 // Story is what went wrong, in numbered steps.
 type Story struct {
-	Defect     string `json:"defect,omitempty"` // its name, if it has one
-	Rating     string `json:"rating,omitempty"` // the level of its defect, with the reason
-	Fix        string `json:"fix,omitempty"`    // what to change
+	Defect     string `json:"defect,omitempty"`   // its name, if it has one
+	Rating     string `json:"rating,omitempty"`   // the level of its defect, with the reason
+	Fix        string `json:"fix,omitempty"`      // what to change
+	Code       string `json:"code,omitempty"`     // how a tested lock avoids the defect
+	CodeFile   string `json:"codeFile,omitempty"` // where that lock is
 	Headline   string `json:"headline"`
 	Mechanism  string `json:"mechanism"`
 	Conclusion string `json:"conclusion"`

@@ -51,6 +51,9 @@ func Defects(all []decide.Defect, rows []*campaign.Row, verbose bool) string {
 			fmt.Fprintf(&text, "   %s\n", visible.Line(line))
 		}
 		table.Wrap(&text, "   fix: ", "        ", Fix(d))
+		if _, code := repair.CodeFor(d.Name, d.Row.Scenario.Server == scenarios.ZooKeeperMachine); code != "" {
+			fmt.Fprintf(&text, "   code: picklock explain %s\n", visible.Line(d.Name))
+		}
 		writeConsequences(&text, d, under(all, d), verbose)
 	}
 	return strings.TrimSuffix(text.String(), "\n")

@@ -74,6 +74,11 @@ function fillStory(goTo) {
   if (story.rating) html("p", {class: "rating"}, panel, "Level " + story.rating);
   addCause(panel);
   if (story.fix) html("p", {class: "fix"}, panel, "Fix: " + story.fix);
+  if (story.code) {
+    const excerpt = html("details", {class: "fix", id: "excerpt"}, panel);
+    html("summary", {}, excerpt, "How a tested lock avoids it (" + story.codeFile + ")");
+    html("pre", {}, excerpt, story.code);
+  }
   if (story.source) addSource(panel, story.source);
   if (story.mechanism) html("p", {class: "mechanism"}, panel, "Bug pattern: " + story.mechanism);
   const list = html("ol", {id: "steps"}, panel);
