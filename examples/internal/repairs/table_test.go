@@ -41,7 +41,7 @@ var excerpts = []excerpt{
 	{"fence", renewed, []string{"nextFence"}, []variant{
 		{"CountedFence", []string{"math.max(last + 1, now[1] * 1000000 + now[2])", "last + 1"}, "server-failover"},
 	}},
-	{"deadline", renewed, []string{"timeLeft", "newHold"}, []variant{
+	{"deadline", renewed, []string{"timeLeft", "TryAcquire", "newHold"}, []variant{
 		{"NoMargin", []string{"l.Lease/100 + 2*time.Millisecond", "time.Duration(0)"}, "long-hold-clocks"},
 		{"NoDeadline", []string{"l.timeLeft(sent), h.lose)", "l.timeLeft(sent), func() {})"}, "slow-renewal"},
 		{"FromGrant", []string{"AfterFunc(l.timeLeft(sent)", "AfterFunc(l.timeLeft(time.Now())"}, "slow-grant late-reply"},
@@ -73,7 +73,7 @@ var excerpts = []excerpt{
 	{"ephemeral-node", queue, []string{"enqueue"}, []variant{
 		{"Persistent", []string{"zk.FlagEphemeral|zk.FlagSequence", "zk.FlagSequence"}, "crash"},
 	}},
-	{"failed-create", queue, []string{"Acquire", "remove", "tryRemove"}, []variant{
+	{"failed-create", queue, []string{"Acquire", "enqueue", "remove", "tryRemove"}, []variant{
 		{"NoCleanup", []string{
 			"if err != nil {\n\t\tgo l.remove(prefix)", "if err != nil && node != `` {\n\t\tgo l.remove(prefix)",
 		}, "steps"},

@@ -67,7 +67,7 @@ local fence = math.max(last + 1, now[1] * 1000000 + now[2])
 redis.call('SET', KEYS[2], string.format('%.0f', fence))
 return fence`
 
-// TryAcquire makes one attempt.
+// TryAcquire makes one attempt. It gives a grant back that arrives too late.
 func (l *Lock) TryAcquire(ctx context.Context) (*Hold, error) {
 	token, sent := newToken(), time.Now()
 	keys := []string{l.Key, l.Key + ":fence"}

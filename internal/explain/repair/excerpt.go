@@ -21,14 +21,16 @@ type Excerpt struct {
 	names     string
 }
 
-const onLease = "overlap/expired/late-start overlap/expired/deadline "
+// The renewal uses the deadline, so its names show both.
+const ofRenewal = "overlap/expired/late-start overlap/expired/deadline overlap/overwritten/renewal " +
+	"*/unrenewed/refused overlap/unlocked/lost ignored-loss"
 
 var excerpts = []Excerpt{
 	{ID: "acquire", names: "stuck/leaked/no-ttl overlap/overwritten/acquire overlap/overwritten/getset"},
-	{ID: "token", names: "overlap/identity/shared overlap/identity/reused repeated-token"},
+	{ID: "token", names: "overlap/identity/shared overlap/identity/reused repeated-token overlap/deleted/release"},
 	{ID: "fence", names: "token/counted/reset token/counted/separately token/counted/on-client"},
-	{ID: "deadline", names: onLease + "overlap/expired/clock */unrenewed/unanswered overlap/outlived/not-stopped"},
-	{ID: "renewal", names: onLease + "overlap/overwritten/renewal */unrenewed/refused overlap/unlocked/lost ignored-loss"},
+	{ID: "deadline", names: ofRenewal + " overlap/expired/clock */unrenewed/unanswered overlap/outlived/not-stopped"},
+	{ID: "renewal", names: ofRenewal},
 	{ID: "renewal-loop", names: "*/unrenewed/gave-up */unrenewed/stopped overlap/outlived/renewal-ended fragile-renewal"},
 	{ID: "release", names: "overlap/deleted/release stuck/left/cancelled cancelled-release"},
 	{ID: "stop-renewal", names: "stuck/leaked/renewed late-loss-signal"},

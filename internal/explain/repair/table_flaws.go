@@ -30,6 +30,7 @@ const (
 	noProgress = "stuck/asleep/no-re* stuck/asleep/no-connection stuck/retrying/free-lock stuck/unknown/* " +
 		"errors/handle/* errors/needless/acquire"
 
+	refuseLateGrant   = "Fail an acquire whose reply comes after that time."
 	replaceConnection = "Close a connection after an error or a timeout, and connect again for the next request."
 )
 
@@ -64,10 +65,11 @@ var flawRepairs = []flawRepair{
 	elsewhere(cause.StaleTimestamp, "overlap/expired/clock overlap/unknown/*"),
 	ofFlaw("no-deadline", cause.OutlivesLease, leaseOver,
 		"Let the holder stop at a deadline: one lease after its last successful acquire or renewal was sent, less a "+
-			"margin for drift, such as 1 % of the lease. Have the resource check a fencing token."),
+			"margin for drift, such as 1 % of the lease. "+refuseLateGrant+" Have the resource check a fencing token."),
 	ofFlaw("late-signal", cause.LateLeaseSignal, leaseOver,
 		"Signal the loss before the lease can have ended: one lease after the last successful acquire or renewal was "+
-			"sent, less a margin for drift, such as 1 % of the lease. Have the resource check a fencing token."),
+			"sent, less a margin for drift, such as 1 % of the lease. "+refuseLateGrant+" Have the resource check a "+
+			"fencing token."),
 	ofFlaw("count-reset", cause.ReentryRestarts, "overlap/deleted/inner-release",
 		"Refuse a re-acquire once the hold has expired, and do not start a new count."),
 

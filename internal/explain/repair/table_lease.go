@@ -1,5 +1,8 @@
 package repair
 
+const lostWithoutReply = "It is also lost once no renewal has succeeded for nearly a lease, which needs a timer of " +
+	"its own."
+
 // leaseRepairs are about how long the lock lasts.
 var leaseRepairs = []Repair{
 	{
@@ -63,13 +66,13 @@ var leaseRepairs = []Repair{
 			on(noRenewalCited, "When no renewal has succeeded for a lease, [stop]."),
 			on(recreated, "Do not create the key again in a renewal. Treat a missing key as the loss of the lock."),
 			on(inScript, "Let the script change the key only if it still has your token, and treat any other result as "+
-				"the loss of the lock."),
+				"the loss of the lock. "+lostWithoutReply),
 			given(byReentry, "Check the owner and re-acquire in one script, and treat any other result "+
 				"as the loss of the lock."),
 			given(inBackground, "Let the cited request write only in a script that checks its own token, or remove it. If "+
 				"a hold has started it, stop it when that hold ends."),
 			otherwise("Renew with one script that sets the TTL only if the key still has your token, as a library's " +
-				"own method does, and treat any other result as the loss of the lock."),
+				"own method does, and treat any other result as the loss of the lock. " + lostWithoutReply),
 		},
 		"After a pause the key can be another's. A plain EXPIRE or SET succeeds on it, and hides the loss.",
 	},
@@ -134,7 +137,7 @@ var leaseRepairs = []Repair{
 		[]step{
 			given(failedRenewal, "Move the deadline only when a renewal has succeeded."),
 			otherwise("Count the lease from before the request was sent, and end the hold earlier than the server does. " +
-				"Leave a margin for drift, such as 1 % of the lease."),
+				"Leave a margin for drift, such as 1 % of the lease. " + refuseLateGrant),
 		},
 		"The TTL runs from the execution of the request, and its reply can take any time.",
 	},

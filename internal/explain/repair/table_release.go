@@ -22,8 +22,8 @@ var releaseRepairs = []Repair{
 				"such as a sequential node with a random prefix."),
 			on(inScript, "Let the script delete the key only if it still has the token of this hold, and make a new "+
 				"random token for each acquire."),
-			given(readOtherValue, "The release has read the other hold's value, and deletes the key all the same. Delete it "+
-				"only if it has your own token, and compare and delete in one script."),
+			given(readOtherValue, "The release has read the other hold's value, and deletes the key all the same. Make a "+
+				"new random token for each acquire, and compare it and delete the key in one script."),
 			on(readFirst|uniqueTokens, "Compare the token and delete the key in one script, and not in two requests."),
 			on(uniqueTokens, "Release with one script that deletes the key only if it still has your token, as a "+
 				"library's own method does."),
