@@ -36,11 +36,15 @@ type Call struct {
 	neverWaits     bool          // it is a job's call that was skipped, or the whole life of a leader loop
 }
 
+// skipPart is the part of a lease within which a job's call returns if it skips its work. One that takes longer has
+// waited, and then given up.
+const skipPart = 100
+
 // Acquires reports whether it asks for a lock.
 func (c *Call) Acquires() bool { return c.F == history.Acquire || c.F == history.TryAcquire }
 
 // Waits reports whether it is an acquire that waits for its turn. One attempt that is refused at once does not, and
-// neither does a leader loop, or a job's call that returns without work.
+// neither does a leader loop, or a job's call that returns at once without work.
 func (c *Call) Waits() bool {
 	return !c.neverWaits && (c.F == history.Acquire || c.F == history.TryAcquire && c.Wait > 0)
 }
@@ -103,7 +107,8 @@ func OfClaims(tl *checker.Timeline) (*Run, error) {
 		if c.end != checker.None {
 			c.Took = tl.Events[c.end].Time - c.Time
 		}
-		c.neverWaits = tl.Header.Loop != nil || tl.Header.Job != nil && c.Outcome == Refused
+		isSkipped := tl.Header.Job != nil && c.Outcome == Refused && c.Took <= tl.Header.Lease/skipPart
+		c.neverWaits = tl.Header.Loop != nil || isSkipped
 		r.Calls = append(r.Calls, c)
 	}
 	return r, nil

@@ -37,3 +37,15 @@ func TestSpanCoversWaitsInVain(t *testing.T) {
 		}
 	}
 }
+
+func TestAJobWaitsUnlessItSkipsAtOnce(t *testing.T) {
+	for took, want := range map[time.Duration]int{2 * time.Millisecond: 0, 19 * time.Second: 1} {
+		h := &history.History{Header: history.Header{Lease: time.Minute, Job: &history.Job{}}, Events: []history.Event{
+			{Index: 1, Process: 1, Type: history.Invoke, F: history.Acquire, Key: "k"},
+			{Index: 2, Time: took, Process: 1, Type: history.Fail, F: history.Acquire, Key: "k"},
+		}}
+		if got := len(measured(t, h).Unfinished()); got != want {
+			t.Errorf("a call that returns after %v gives %d unfinished waits, want %d", took, got, want)
+		}
+	}
+}

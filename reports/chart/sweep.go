@@ -66,6 +66,7 @@ func (s subjects) refusal(isLoop bool) string {
 
 const (
 	leaderlessKind  = "leaderless"
+	dutyGapKind     = "duty-gap"
 	meanWaitKind    = "wait-mean"
 	readersKind     = "wait-readers"
 	writersKind     = "wait-writers"
@@ -191,6 +192,12 @@ var sweepKinds = []sweepKind{
 		ofRun: func(m *measure.Summary) (float64, bool) {
 			return time.Duration(m.Loop.Leaderless.Quantile(1000)).Seconds(), len(m.Loop.Leaderless) > 0
 		},
+	},
+	{
+		name: dutyGapKind, title: "Longest gap between duties", column: "longest_duty_gap_s", simulated: true,
+		y: waitAxis("time without a duty"), subjects: loopsOnly, none: "no duty was done", having: "a duty",
+		note:  "The longest of each run. It includes an outage after which the same leader goes on. ",
+		ofRun: func(m *measure.Summary) (float64, bool) { return m.Loop.LongestGap.Seconds(), m.Loop.LongestGap >= 0 },
 	},
 }
 

@@ -12,7 +12,7 @@ import (
 // mutexKinds are the kinds of sweep plots that apply to a mutex.
 func mutexKinds() []string {
 	return slices.DeleteFunc(SweepKinds(), func(kind string) bool {
-		return kind == readersKind || kind == writersKind || kind == leaderlessKind
+		return kind == readersKind || kind == writersKind || kind == leaderlessKind || kind == dutyGapKind
 	})
 }
 
@@ -24,11 +24,12 @@ func runWith(value string, s *measure.Summary) measure.SweepRun {
 }
 
 func TestALoopGetsOnlyItsOwnFigures(t *testing.T) {
-	loop := &measure.Leadership{Takeovers: 1, Leaderless: measure.Distribution{1e8, 25e7}}
+	loop := &measure.Leadership{Takeovers: 1, Leaderless: measure.Distribution{1e8, 25e7}, LongestGap: 11 * time.Second}
+	wanted := map[string]string{leaderlessKind: "0.250000", dutyGapKind: "11.000000"}
 	runs := []measure.SweepRun{runWith("1s", &measure.Summary{Loop: loop})}
 	for _, kind := range SweepKinds() {
 		f, err := DrawSweep(kind, runs)
-		if (err == nil) != (kind == leaderlessKind) || err == nil && f.rows[1][3] != "0.250000" {
+		if (err == nil) != (wanted[kind] != "") || err == nil && f.rows[1][3] != wanted[kind] {
 			t.Errorf("%s: %v, %v", kind, f, err)
 		}
 	}

@@ -54,6 +54,7 @@ func (t *SweepTotals) textColumns() []textColumn {
 		}},
 		{"STARVED", "the most clients that waited for a whole run while others were served", (*sweepCell).starvedText},
 		{"NO LEADER", "the longest time without a leader, mean over runs", meanText(leaderlessKind, durationText)},
+		{"NO DUTY", "the longest time without a duty, also if the leader stays", meanText(dutyGapKind, durationText)},
 		{"REQUESTS", "server requests per grant", meanText(requestsKind, twoDecimals)},
 		{"BUSY", "server utilization", meanText(utilizationKind, func(v float64) string { return percent(v, 1) })},
 		{"JAIN", "Jain's fairness index of grants per client; 1 means equal shares", meanText(jainKind, twoDecimals)},

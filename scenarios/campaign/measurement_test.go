@@ -143,13 +143,13 @@ program: {others: [wait 0ms..2ms, lock, work 10ms..30ms, unlock, repeat]}
 	}
 }
 
-// A session of 4 s expires within a tick of 1 s after its timeout. With one phase, all seeds would agree.
+// A session of 4 s expires within the default tick of 2 s after its timeout. With one phase, all seeds would agree.
 func TestSeedDrawsThePhaseOfZooKeeper(t *testing.T) {
 	const paused = `server: zookeeper
 lock: {name: /lock, lease: 4s}
 clients: 2
 program: {c1: [lock, write, work 100ms, unlock], c2: [wait 50ms, lock, work 1s, unlock]}
-faults: pause c1 for 4400ms on c1 before WRITE
+faults: pause c1 for 5s on c1 before WRITE
 until: 12s
 `
 	runs := measureRuns(t, Sweep{Seeds: scenarios.SeedsUpTo(20), Find: "mutual-exclusion"}, "zk/go-zookeeper", paused)

@@ -94,7 +94,7 @@ func (r *recount) readAcquires() {
 			delete(open, e.Process)
 			if isAcquire(e) {
 				a.result = e.Type
-				a.waiting = a.waiting && (r.header.Job == nil || e.Type != history.Fail)
+				a.waiting = a.waiting && (r.header.Job == nil || e.Type != history.Fail || 100*(e.Time-a.Time) > r.header.Lease)
 			}
 		}
 	}

@@ -44,6 +44,7 @@ var means = map[string]struct {
 	"wait-mean":    {"wait_s", column("wait_mean_s")},
 	"wait-readers": {"wait_s", column("reader_wait_mean_s")},
 	"wait-writers": {"wait_s", column("writer_wait_mean_s")},
+	"duty-gap":     {"longest_duty_gap_s", column("longest_duty_gap_s")},
 	"leaderless":   {"longest_leaderless_s", column("longest_leaderless_s")},
 }
 

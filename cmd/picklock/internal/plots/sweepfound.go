@@ -1,8 +1,11 @@
 package plots
 
 import (
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"strconv"
 
@@ -20,7 +23,11 @@ const foundFile = "found.yaml"
 // keepFound saves that scenario, and prints the command that repeats and explains its run.
 func (s *sweepCommand) keepFound(out io.Writer, folder string, sweep *campaign.Sweep) error {
 	run, file := s.found, filepath.Join(folder, foundFile)
-	if run == nil {
+	if run == nil { // that of an earlier sweep would be taken for this one's
+		err := os.Remove(file)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
 		return nil
 	}
 	if err := disk.ReplaceText(file, run.ScenarioText); err != nil {
