@@ -95,6 +95,8 @@ var requirements = map[string]requirement{
 	}},
 	// Hundreds of leases must fit into MaxSpan.
 	"short-lease": {met: func(l fitting) bool { return l.lease <= 4*time.Minute }},
+	// A delay of nearly a second must leave time for a renewal.
+	"lease-over-4s": {met: func(l fitting) bool { return l.lease > 4*time.Second }},
 }
 
 // needs are the requirements that the scenario names.

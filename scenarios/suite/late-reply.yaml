@@ -1,6 +1,6 @@
 name: late-reply
 about: Replies are late, but within a client's usual timeout, and a partition prevents the next renewal.
-needs: renewal, user-lock
+needs: renewal, user-lock, lease-over-4s
 seeds: 8
 settle: 1
 clients: 4

@@ -25,7 +25,7 @@ func TestVariantsFailWithTheirExcerpts(t *testing.T) {
 					continue
 				}
 				t.Run(v.name+"/"+s.name, func(t *testing.T) {
-					r := m.run(t, testOf(v.name, s), strings.Fields(v.scenarios)...)
+					r := m.run(t, testOf(v.name, s), v.scenariosIn(s)...)
 					if exceptions[v.name+"/"+s.name] {
 						if r.ExitCode != 0 {
 							t.Errorf("it is listed as an exception, and has the exit code %d", r.ExitCode)
@@ -51,4 +51,11 @@ func TestModelLocksPassInEachSetting(t *testing.T) {
 			})
 		}
 	}
+}
+
+// scenariosIn leaves out the one that the suite does not have for a short lease.
+func (v variant) scenariosIn(s setting) []string {
+	return slices.DeleteFunc(strings.Fields(v.scenarios), func(name string) bool {
+		return name == "late-reply" && s.name == "1s"
+	})
 }
