@@ -21,8 +21,8 @@ var (
 	renewalWord = regexp.MustCompile(strings.Join(renewals, "|") + `|extend|touch|^ping|expire`)
 )
 
-// maxUnreadLease keeps identifiers and dates from being read as leases. A field with a unit in its name is no
-// identifier, so maxNamedLease only excludes dates.
+// maxUnreadLease keeps identifiers and dates from being read as leases. A TTL with a unit in its name is neither, and
+// may be up to maxNamedLease.
 const maxUnreadLease, maxNamedLease = 24 * time.Hour, 365 * 24 * time.Hour
 
 // unitOfSuffix has the endings of leaseKey that name a unit.
@@ -63,7 +63,7 @@ func (u unreadLease) length(unit time.Duration) time.Duration {
 	number, err := strconv.ParseFloat(u.text, 64)
 	nanoseconds := math.Round(number * float64(unit))
 	longest := maxUnreadLease
-	if u.unit != 0 {
+	if u.unit != 0 && strings.Contains(strings.ToLower(u.key), "ttl") {
 		longest = maxNamedLease
 	}
 	if err == nil && nanoseconds > 0 && nanoseconds <= float64(longest) {

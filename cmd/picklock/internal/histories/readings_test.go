@@ -76,6 +76,7 @@ func TestReadings(t *testing.T) {
 		{"long-ttl.jsonl", "--lease 2s", "", "", 64, "line 3: .* lease of 2m0s"},
 		{"long-ttl.jsonl", "--lease 2s", "ttl_seconds", "ttl", 64, "line 3: .* lease of 2m0s"},
 		{"long-ttl.jsonl", "--lease 2s", `_seconds": 120`, `_ms": 120`, 0, ""},
+		{"long-ttl.jsonl", "--lease 2s", `ttl_seconds": 120`, `expires_ms": 500000000`, 0, ""},
 		{"long-ttl.jsonl", "--lease 2s", `_seconds": 120`, `_minutes": 2`, 64, "line 3: .* lease of 2m0s"},
 		{"long-ttl.jsonl", "--lease 2s", `_seconds": 120`, `_milliseconds": 120000`, 64, "line 3: .* lease of 2m0s"},
 		{"long-ttl.jsonl", "--lease 2s", `_seconds": 120`, `_seconds": 172800`, 64, "line 3: .* lease of 48h"},
