@@ -140,8 +140,8 @@ type Row struct {
 	// FirstPass has the result of each enumerated case by its seed. CaseResults adds their identities.
 	FirstPass map[uint64]CaseResult `json:"-"`
 
-	// wholeFlood is that of runner.Setup.
-	wholeFlood bool
+	// WholeFlood is that of runner.Setup.
+	WholeFlood bool `json:"-"`
 }
 
 // Setup is the run of one of the row's seeds.
@@ -151,7 +151,7 @@ func (row *Row) Setup(seed uint64) runner.Setup {
 		Transport: row.Transport, Strategy: row.Strategy,
 		Oversleep: oversleepOf(row.Scenario, seed, row.Oversleep, row.Sparing, row.Brief),
 		// The results say how the seeds ran, also if they come from a journal with another baseline or release.
-		WholeFlood: row.CutShort.Seeds == 0 && (row.wholeFlood || row.complete()),
+		WholeFlood: row.CutShort.Seeds == 0 && (row.WholeFlood || row.complete()),
 	}
 }
 
@@ -237,7 +237,7 @@ func (c *Campaign) rows() ([]*Row, error) {
 			if c.Until != nil {
 				row.Expectation, row.Stated = scenarios.Expectation{Faults: row.Expectation.Faults}, false
 			}
-			row.wholeFlood = c.needsWholeRuns() || row.mayPassWithViolation()
+			row.WholeFlood = c.needsWholeRuns() || row.mayPassWithViolation()
 			rows = append(rows, row)
 		}
 	}
@@ -382,7 +382,7 @@ func (r *underway) next() (task, bool) {
 		Row: row.number, Place: row.cursor, Scenario: string(row.Scenario.Text), Implementation: row.Implementation,
 		Transport: r.Transport, Strategies: r.Strategies, Seeds: row.Seeds.Part(first, first+size),
 		Twice: r.Twice || row.cursor == r.checked(row), Until: r.Until, Oversleep: row.Oversleep, Sparing: row.Sparing,
-		Brief: row.Brief, FailOn: row.FailOn, WholeFlood: row.wholeFlood,
+		Brief: row.Brief, FailOn: row.FailOn, WholeFlood: row.WholeFlood,
 	}
 	if r.Until == nil || slices.Equal(r.Until, []runner.Wanted{{}}) { // a search for one violation takes it by any name
 		t.Named = r.NameDefects || len(row.Accepted) > 0 || row.FailOn != ""

@@ -20,7 +20,8 @@ type Lock struct {
 	Conn *zk.Conn
 	// Dir is the node below which the clients queue. Its parent must exist.
 	Dir string
-	// Timeout is the session timeout that the server has granted. It can be shorter than the one that was requested.
+	// Timeout is the session timeout that the server has granted. The client does not report it, so request one within
+	// the server's maxSessionTimeout, which is 40 s by default, and pass that.
 	Timeout time.Duration
 	// Closed ends the cleanups in the background. Close it together with Conn.
 	Closed <-chan struct{}
@@ -175,7 +176,11 @@ func (h *Hold) Release() error {
 // remove repeats all its steps until they have succeeded. The fault that made
 // a request fail can make the cleanup fail too.
 func (l *Lock) remove(prefix string) {
-	for l.tryRemove(prefix) != nil {
+	for {
+		err := l.tryRemove(prefix)
+		if err == nil || errors.Is(err, zk.ErrNoAuth) || errors.Is(err, zk.ErrInvalidPath) {
+			return // no repetition would help
+		}
 		select {
 		case <-l.Closed:
 			return

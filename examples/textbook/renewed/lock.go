@@ -1,5 +1,6 @@
 // Package renewed is a lock on one Redis server that renews its lease, tells its holder of a loss, and issues fencing
 // tokens. It is meant to be copied. It is neither fair nor reentrant, and a failover can lose a hold.
+// The key with the last fencing token never expires, so use a bounded number of lock names.
 package renewed
 
 import (

@@ -11,7 +11,7 @@ const (
 	// A cleanup that begins while maxCleanups are in progress is tried only once.
 	maxCleanups = 1000
 	// A call whose request has failed gets no cleanup while maxDoubtfulCleanups of that kind are in progress. Waiters
-	// that merely give up do not count, since thousands of them can do so at once without any fault.
+	// that give up without a failed request do not count, since thousands can do so at once.
 	maxDoubtfulCleanups = 2 * maxCleanups
 )
 
