@@ -14,7 +14,7 @@ import (
 
 // floodPart is the part of its limit on events at which a gate's run may end, if it has a final violation by then. For
 // example, two leaders that each schedule a successor for every task would never get to the end of the scenario.
-const floodPart = 20
+const floodPart = 10
 
 // tracedPart is the part of the limit up to which a run is traced before it is known whether it floods. A trace of a
 // flood is too costly. This only saves time, and changes no result.
