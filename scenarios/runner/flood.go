@@ -16,8 +16,8 @@ import (
 // example, two leaders that each schedule a successor for every task would never get to the end of the scenario.
 const floodPart = 10
 
-// tracedPart is the part of the limit up to which a run is traced before it is known whether it floods. A trace of a
-// flood is too costly. This only saves time, and changes no result.
+// tracedPart gives the requests, as a part of that limit, up to which a run is traced before it is known whether it
+// floods. A trace of a flood is too costly. This only saves time, and changes no result.
 const tracedPart = 200
 
 // executeUpToViolation executes the case. A gate's run that floods after a violation is made again, and ends with the
@@ -51,8 +51,8 @@ func (c *testCase) executeWithinShare(t *testing.T) *recording {
 	}
 	if isTraced && !c.setup.FloodByPace {
 		traced := newRun(c)
-		rec, flood := traced.executeUpTo(t, traced.exceeds(tracedPart))
-		if flood == "" {
+		rec, stopped := traced.executeUntil(t, traced.mayFlood)
+		if !stopped {
 			return rec
 		}
 	}
@@ -71,35 +71,35 @@ func (c *testCase) executeWithinShare(t *testing.T) *recording {
 	return again.execute(t)
 }
 
+// executeUpToFlood ends a run at a flood, and describes that. The text is empty if there was none.
 func (r *run) executeUpToFlood(t *testing.T) (rec *recording, flood string) {
 	if r.setup.FloodByPace {
 		r.pace = &paceWatch{calls: map[*sim.Node]*watchedCall{}}
-		return r.executeUpTo(t, r.pace.found)
+		r.enough = func() bool { return r.pace.flood != "" }
+		rec = r.execute(t)
+		return rec, r.pace.flood
 	}
-	return r.executeUpTo(t, r.exceeds(floodPart))
-}
-
-// executeUpTo ends a run as soon as a function describes a flood, and returns that description.
-func (r *run) executeUpTo(t *testing.T, describe func() string) (rec *recording, flood string) {
-	r.enough = func() bool {
-		if flood == "" {
-			flood = describe()
-		}
-		return flood != ""
+	rec, stopped := r.executeUntil(t, r.hasUsedShare)
+	if stopped {
+		flood = fmt.Sprintf("it uses 1/%d of the limit on events in its first %v", floodPart,
+			rec.outcome.End.Round(time.Millisecond))
 	}
-	rec = r.execute(t)
 	return rec, flood
 }
 
-// exceeds returns a function that describes the workload once it has used a part of the limit on events.
-func (r *run) exceeds(part int) func() string {
-	return func() string {
-		if r.recording.outcome.End > 0 || r.usedEvents() < int64(r.eventLimit/part) {
-			return ""
-		}
-		return fmt.Sprintf("it uses 1/%d of the limit on events in its first %v", part, r.world.Now().Round(time.Millisecond))
+// executeUntil ends a run as soon as a condition holds during its workload.
+func (r *run) executeUntil(t *testing.T, holds func() bool) (rec *recording, stopped bool) {
+	r.enough = func() bool {
+		stopped = stopped || r.recording.outcome.End == 0 && holds()
+		return stopped
 	}
+	rec = r.execute(t)
+	return rec, stopped
 }
+
+func (r *run) hasUsedShare() bool { return r.usedEvents() >= int64(r.eventLimit/floodPart) }
+
+func (r *run) mayFlood() bool { return r.sent >= r.eventLimit/tracedPart || r.hasUsedShare() }
 
 // usedEvents is how much of its two limits the run has used, in history events.
 func (r *run) usedEvents() int64 {

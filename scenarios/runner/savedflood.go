@@ -26,8 +26,6 @@ type usage struct {
 	events int64
 }
 
-func (w *paceWatch) found() string { return w.flood }
-
 // sends counts a request, unless a waiter has sent it. A nil watch counts none.
 func (w *paceWatch) sends(r *run, m *sim.Message) {
 	if w == nil || w.flood != "" || isHousekeeping(m) {
