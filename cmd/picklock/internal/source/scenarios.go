@@ -132,6 +132,13 @@ func (in *LockSource) ScenarioFor(word, lock string) (*scenarios.Scenario, error
 
 // WholeSuite has the scenarios of the suite for any lock, each fitted to the simplest lock that it applies to.
 func WholeSuite() (all []*scenarios.Scenario) {
+	add := func(suite []*scenarios.Scenario) {
+		for _, s := range suite {
+			if !slices.ContainsFunc(all, func(other *scenarios.Scenario) bool { return other.Name == s.Name }) {
+				all = append(all, s)
+			}
+		}
+	}
 	every := impl.Guarantees{Renewed: true, Reentrant: true, CleansUp: true, Fair: true, SharedHandle: true, Extends: true}
 	readers, permits, keys, cluster := every, every, every, every
 	readers.ReadWrite, permits.Permits, keys.Keys, cluster.Cluster = true, 2, 2, true
@@ -146,13 +153,11 @@ func WholeSuite() (all []*scenarios.Scenario) {
 			if g.Cluster && (on.servers > 1 || on.backend != scenarios.RedisMachine) {
 				continue
 			}
-			for _, s := range scenarios.Suite(lock, on.servers, time.Second) {
-				if !slices.ContainsFunc(all, func(other *scenarios.Scenario) bool { return other.Name == s.Name }) {
-					all = append(all, s)
-				}
-			}
+			add(scenarios.Suite(lock, on.servers, time.Second))
 		}
 	}
+	renewing := impl.Entry{Library: true, Backend: scenarios.RedisMachine, Guarantees: every}
+	add(scenarios.Suite(renewing, 1, 10*time.Second)) // late-reply needs a longer lease
 	slices.SortFunc(all, func(a, b *scenarios.Scenario) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }
