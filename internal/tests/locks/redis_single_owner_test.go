@@ -1,8 +1,8 @@
 package locks_test
 
 import (
+	"cmp"
 	"encoding/hex"
-	"flag"
 	"testing"
 
 	"github.com/picklock-dev/picklock"
@@ -15,7 +15,7 @@ import (
 func testSingleOwner[L impl.Lock](
 	t *testing.T, l picklock.Lock, construct func(impl.Environment, impl.Settings) (L, error),
 ) {
-	l.Lease, l.CleansUp = redisLease, true
+	l.Lease, l.CleansUp = cmp.Or(l.Lease, redisLease), true
 	l.New = func(m *picklock.Machine) (picklock.Mutex, error) {
 		env := m.Environment()
 		settings := impl.Settings{Name: m.Key(), Lease: m.Lease(), Owner: m.Owner(), Knobs: map[string]string{}}
@@ -71,12 +71,7 @@ func TestRedlockWithAnEvictionInItsAcquire(t *testing.T) { testRedlockSeed(t, "1
 
 func testRedlockSeed(t *testing.T, seed string) {
 	long.ForChange(t)
-	for name, value := range map[string]string{"picklock.scenario": "generated", "picklock.seed": seed} {
-		before := flag.Lookup(name).Value.String()
-		if err := flag.Set(name, value); err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { _ = flag.Set(name, before) })
-	}
+	setFlag(t, "picklock.scenario", "generated")
+	setFlag(t, "picklock.seed", seed)
 	testRedlock(t)
 }

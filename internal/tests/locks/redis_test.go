@@ -1,6 +1,7 @@
 package locks_test
 
 import (
+	"cmp"
 	"context"
 	"testing"
 	"time"
@@ -16,7 +17,8 @@ const redisLease = 3 * time.Second
 
 // withLockerGuarantees declares all that a redislock.Locker promises.
 func withLockerGuarantees(l picklock.Lock) picklock.Lock {
-	l.Lease, l.Renews, l.Reentrant, l.Fair, l.CleansUp, l.Keys = redisLease, true, true, true, true, 1
+	l.Lease = cmp.Or(l.Lease, redisLease)
+	l.Renews, l.Reentrant, l.Fair, l.CleansUp, l.Keys = true, true, true, true, 1
 	l.Strict = append(l.Strict, "all")
 	return l
 }

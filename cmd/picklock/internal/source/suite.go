@@ -48,7 +48,8 @@ func (in *LockSource) loadFromSuite(name string) (first *scenarios.Scenario, err
 		suite := builtInSuite(entry, suiteLease)
 		switch i := slices.IndexFunc(suite, func(s *scenarios.Scenario) bool { return s.Name == name }); {
 		case i < 0:
-			return nil, cli.Usage("the suite of %s has no scenario %s, which needs another server or guarantee", lock.Name, name)
+			return nil, cli.Usage("the suite of %s has no scenario %s, which needs another server, guarantee or lease",
+				lock.Name, name)
 		case first == nil:
 			first = suite[i]
 		case !bytes.Equal(first.Text, suite[i].Text):
