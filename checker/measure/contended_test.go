@@ -9,8 +9,8 @@ import (
 	"github.com/picklock-dev/picklock/checker/measure"
 )
 
-// TestRequestsCoverTheSpan has requests during the first hold and the last, and one after the span.
-func TestRequestsCoverTheSpan(t *testing.T) {
+// The run has requests during the first hold, the last hold and its release, and one after that.
+func TestRequestsCoverTheLastRelease(t *testing.T) {
 	request := func(command string) history.Event {
 		return history.Event{Process: history.ProcessServer, Type: history.Info, F: history.Request, Command: command}
 	}
@@ -25,6 +25,7 @@ func TestRequestsCoverTheSpan(t *testing.T) {
 		call(1, history.OK, history.Release), request("create"), call(2, history.OK, history.Acquire),
 		call(2, history.Invoke, history.Release), call(2, history.OK, history.Release), call(3, history.OK, history.Acquire),
 		request("create"), request("event"), call(3, history.Invoke, history.Release), request("delete"),
+		call(3, history.OK, history.Release), request("exists"),
 	} {
 		e.Index, e.Time, e.Key = int64(i+1), time.Duration(i+1)*time.Millisecond, "/lock"
 		h.Events = append(h.Events, e)
@@ -33,7 +34,7 @@ func TestRequestsCoverTheSpan(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s := run.Summary(); s.Handed != 3 || s.Requests != 4 || s.WakeUps != 4 {
-		t.Errorf("%d grants with %d requests and %d wake-ups, want 3, 4 and 4", s.Handed, s.Requests, s.WakeUps)
+	if s := run.Summary(); s.Handed != 3 || s.Requests != 5 || s.WakeUps != 4 {
+		t.Errorf("%d grants with %d requests and %d wake-ups, want 3, 5 and 4", s.Handed, s.Requests, s.WakeUps)
 	}
 }

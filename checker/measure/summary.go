@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/history"
+
 	"github.com/picklock-dev/picklock/checker"
 )
 
@@ -35,6 +37,7 @@ type Summary struct {
 	JainGrants int64 `json:"jain_grants"`
 	JainHeld   int64 `json:"jain_held"`
 	// Handed counts the grants, Requests what the servers executed and WakeUps their notifications, all within the Span.
+	// In a whole run, the last two also cover the releases that end after it.
 	Handed   int `json:"handed"`
 	Requests int `json:"requests"`
 	WakeUps  int `json:"wake_ups"`
@@ -59,16 +62,21 @@ type Summary struct {
 
 // Summary takes the figures of the run.
 func (r *Run) Summary() *Summary {
-	first, last, firstEnd := r.End, time.Duration(0), r.End
+	first, last, firstEnd, released := r.End, time.Duration(0), r.End, time.Duration(0)
 	for i := range r.Calls {
 		if c := &r.Calls[i]; c.Acquires() {
 			first, last = min(first, c.Time), max(last, c.Time+c.Took)
+		} else if c.F == history.Release {
+			released = max(released, c.Time+c.Took)
 		}
 	}
 	for i := range r.Holds {
 		last, firstEnd = max(last, r.Holds[i].End), min(firstEnd, r.Holds[i].End)
 	}
 	s := r.summaryOf(first, last)
+	if released > last { // the last grant also costs its release
+		s.Requests, s.WakeUps = within(r.Requests, first, released), within(r.WakeUps, first, released)
+	}
 	later := 0
 	for i := range r.Calls {
 		if c := &r.Calls[i]; c.Acquires() && c.Outcome == Done && c.Time+c.Took >= firstEnd {

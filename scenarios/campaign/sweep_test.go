@@ -247,8 +247,8 @@ func TestSweepCountsHandoffs(t *testing.T) {
 		t.Fatalf("%d runs: %v", len(runs), err)
 	}
 	queued := map[string]func(clients int) int{
-		"zk/fair": func(n int) int { return 5*n - 1 }, "zk/fair-repaired": func(n int) int { return 6*n - 1 },
-		"zk/go-zookeeper": func(n int) int { return 5 * n },
+		"zk/fair": func(n int) int { return 5 * n }, "zk/fair-repaired": func(n int) int { return 6 * n },
+		"zk/go-zookeeper": func(n int) int { return 5*n + 1 },
 	}
 	polled := 0 // requests of zk/polling for 100 handoffs, with fewer clients
 	for _, r := range runs {

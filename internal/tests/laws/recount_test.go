@@ -165,6 +165,23 @@ func (r *recount) findSpan() {
 
 func count[T any](all []T, is func(T) bool) float64 { return float64(len(where(all, is))) }
 
+// endOfReleases is when the last release returned, its caller crashed, or the run ended during it.
+func (r *recount) endOfReleases() (end time.Duration) {
+	releasing := map[int]bool{}
+	for _, e := range r.events {
+		if e.F == history.Release && e.Type == history.Invoke {
+			releasing[e.Process] = true
+		} else if releasing[e.Process] && (e.F == history.Release || e.F == history.Crash) {
+			delete(releasing, e.Process)
+			end = e.Time
+		}
+	}
+	if len(releasing) > 0 {
+		return r.end
+	}
+	return end
+}
+
 func (r *recount) countLoad() {
 	requests, wakeUps := r.Requests, r.WakeUps // the history of a run on Redis lacks its reads
 	for _, e := range r.events {
@@ -174,8 +191,9 @@ func (r *recount) countLoad() {
 			requests = append(requests, e.Time)
 		}
 	}
-	inSpan := func(at time.Duration) bool { return r.from <= at && at <= r.to }
-	r.columns["contended_requests"], r.columns["contended_wake_ups"] = count(requests, inSpan), count(wakeUps, inSpan)
+	until := max(r.to, r.endOfReleases())
+	counts := func(at time.Duration) bool { return r.from <= at && at <= until }
+	r.columns["contended_requests"], r.columns["contended_wake_ups"] = count(requests, counts), count(wakeUps, counts)
 	var busiest time.Duration
 	for _, periods := range r.Busy {
 		var busy time.Duration
