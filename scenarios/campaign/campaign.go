@@ -14,6 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/explain/severity"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/final"
+	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 )
@@ -252,9 +253,10 @@ func (c *Campaign) needsWholeRuns() bool {
 	})
 }
 
-// mayPassWithViolation reports whether a row accepts or expects violations.
+// mayPassWithViolation reports whether a row accepts or expects violations, or only warns of them.
 func (row *Row) mayPassWithViolation() bool {
-	return len(row.Accepted)+len(row.Known)+len(row.Expectation.Find)+len(row.Expectation.Allow) > 0 || row.FailOn != ""
+	return len(row.Accepted)+len(row.Known)+len(row.Expectation.Find)+len(row.Expectation.Allow) > 0 ||
+		row.FailOn != "" || plan.OnlyWarns(row.Scenario)
 }
 
 // strictFor lists the warnings that fail a lock.

@@ -44,11 +44,10 @@ func (c *testCase) mayPassWithViolation() bool {
 	return c.setup.WholeFlood || len(c.entry.Known) > 0 && !c.setup.FixedPlan
 }
 
+// executeWithinShare ends the run at a violation that it has by its share of the limit. Without one it goes on, and
+// ends at a later violation only if it then exceeds the limit.
 func (c *testCase) executeWithinShare(t *testing.T) *recording {
-	r, isTraced := newRun(c), c.setup.Trace == sim.Full
-	if isTraced {
-		r.setup.Trace, r.setup.BreakAt = sim.HashOnly, nil
-	}
+	isTraced := c.setup.Trace == sim.Full
 	if isTraced && !c.setup.FloodByPace {
 		traced := newRun(c)
 		rec, stopped := traced.executeUntil(t, traced.mayFlood)
@@ -56,19 +55,36 @@ func (c *testCase) executeWithinShare(t *testing.T) *recording {
 			return rec
 		}
 	}
-	rec, flood := r.executeUpToFlood(t)
-	if flood == "" && !isTraced {
+	var end time.Duration
+	var violated bool
+	rec, flood := c.untracedRun().executeUpToFlood(t)
+	if flood != "" {
+		end, violated = endOfFirstViolations(rec.history)
+	}
+	if flood != "" && !violated {
+		rec = c.untracedRun().execute(t)
+	}
+	if !violated && errors.Is(rec.outcome.Err, ErrTooLong) {
+		end, violated = endOfFirstViolations(rec.history)
+		flood = "it would exceed the limit on events"
+	}
+	if !violated && !isTraced {
 		return rec
 	}
 	again := newRun(c)
-	if flood == "" {
-		return again.execute(t)
-	}
-	if end, violated := endOfFirstViolations(rec.history); violated {
+	if violated {
 		again.enough = func() bool { return again.world.Now() > end }
 		again.recording.outcome.CutShort = flood
 	}
 	return again.execute(t)
+}
+
+func (c *testCase) untracedRun() *run {
+	r := newRun(c)
+	if c.setup.Trace == sim.Full {
+		r.setup.Trace, r.setup.BreakAt = sim.HashOnly, nil
+	}
+	return r
 }
 
 // executeUpToFlood ends a run at a flood, and describes that. The text is empty if there was none.
