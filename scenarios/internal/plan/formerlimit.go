@@ -6,8 +6,8 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
-// This file selects no case of a new run. It recalls which cases earlier releases ran, since a journal names its
-// results by their place among those, and an accepted entry lists only what those have shown.
+// This file recalls which cases earlier releases ran under a limit. Those must go on running, a journal names its
+// results by their place among them, and an accepted entry lists only what they have shown.
 
 // FormerLimit is how many cases ran by default up to 70aa7684.
 const FormerLimit = 600

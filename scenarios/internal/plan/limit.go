@@ -6,21 +6,33 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
+// suiteLimit is the limit on the seeds in the suite's enumerated scenarios.
+const suiteLimit = 5000
+
 // SeedsWithin returns the seeds of the cases that run under a limit. If there are more cases, those without a fault
-// come first. A limit below FormerLimit asks for a quick sample, which is the first seeds.
+// come first, and so do those that the last release ran. A lower limit than the suite's selects what it always has.
 func (e *Enumeration) SeedsWithin(limit int) scenarios.Seeds {
 	all := e.Cases()
 	if len(all) <= limit || limit < FormerLimit || e.Version < rankedVersion {
 		return scenarios.SeedsUpTo(limit)
 	}
-	if e.Version == rankedVersion {
+	if limit < suiteLimit || e.Version == rankedVersion {
 		return e.rankedSeeds(limit)
 	}
+	return e.faultFreeFirst(limit)
+}
+
+func (e *Enumeration) faultFreeFirst(limit int) scenarios.Seeds {
+	all := e.Cases()
 	ranks := make([]int, len(all))
 	for i, c := range all {
+		ranks[i] = 1
 		if c.hasFault() {
-			ranks[i] = 1
+			ranks[i] = 2
 		}
+	}
+	for seed := range e.rankedSeeds(FormerLimit).All() {
+		ranks[seed-1] = 0
 	}
 	return lowestRanks(ranks, limit)
 }

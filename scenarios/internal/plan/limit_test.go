@@ -72,17 +72,32 @@ func TestLimitLeavesOutOnlyCasesWithAFault(t *testing.T) {
 	if got := e.SeedsWithin(len(all)); !slices.Equal(got, scenarios.SeedsUpTo(len(all))) {
 		t.Errorf("within the limit, the seeds are %v", got)
 	}
-	seeds, lateRaces := slices.Collect(e.SeedsWithin(FormerLimit).All()), 0
+	limit := len(all) - 50
+	seeds, lateRaces := slices.Collect(e.faultFreeFirst(limit).All()), 0
+	for seed := range e.rankedSeeds(FormerLimit).All() {
+		if !slices.Contains(seeds, seed) {
+			t.Errorf("%s is left out, although 70aa7684 ran it", all[seed-1].Name())
+		}
+	}
 	for i, c := range all {
 		isRace := c.Step == nil || slices.Contains([]string{"rival-works", "holder-releases"}, c.Disturbance())
 		if isRace && !slices.Contains(seeds, uint64(i+1)) {
 			t.Errorf("%s is left out", c.Name())
 		}
-		if isRace && i >= FormerLimit {
+		if isRace && i >= limit {
 			lateRaces++
 		}
 	}
-	if len(seeds) != FormerLimit || lateRaces == 0 {
+	if len(seeds) != limit || lateRaces == 0 {
 		t.Errorf("%d cases run, and %d races have later seeds", len(seeds), lateRaces)
+	}
+}
+
+func TestOwnLimitKeepsItsCases(t *testing.T) {
+	earlier, current := largeProgram(t, rankedVersion, 10), largeProgram(t, SurveyVersion, 10)
+	for _, limit := range []int{FormerLimit, FormerLimit + 20} {
+		if got, want := current.SeedsWithin(limit), earlier.SeedsWithin(limit); !slices.Equal(got, want) {
+			t.Errorf("a limit of %d runs the seeds %v, want %v", limit, got, want)
+		}
 	}
 }
