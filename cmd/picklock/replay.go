@@ -21,6 +21,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/reports"
+	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/search"
 	"github.com/picklock-dev/picklock/sim"
@@ -201,6 +202,9 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 		cli.WriteLine(out, "not violated, as the file says: ", file.Violation())
 	default:
 		cli.WriteLine(out, "violation not reproduced: ", file.Violation())
+		if text, warns := played.Outcome.Warnings[scenarios.HungCall]; warns {
+			cli.WriteLine(out, "warning hung-call: ", text)
+		}
 	}
 	if err := r.keep(out, setup, played.Outcome); err != nil {
 		return err

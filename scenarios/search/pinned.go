@@ -122,10 +122,16 @@ func (r *Replay) compare(outcome *runner.Outcome) (bool, string) {
 	if _, shows := outcome.Find(r.Wanted); shows {
 		return !r.Holds, r.Violation() + " shows"
 	}
+	if r.becameWarning(outcome) {
+		return true, becameWarning
+	}
 	return r.Holds, r.Violation() + " does not show"
 }
 
 func (s *Script) compare(outcome *runner.Outcome) (bool, string) {
+	if s.becameWarning(outcome) {
+		return true, becameWarning
+	}
 	if events := Events(outcome); !s.Matches(events) {
 		return false, s.Difference(events)
 	}

@@ -114,6 +114,8 @@ func (s *Script) Play(t *testing.T) (*runner.Outcome, string, error) {
 	return outcome, Events(outcome), nil
 }
 
+const nothingViolated = "nothing violated"
+
 // Events renders what happened in a run, one line for each event, and what was violated. Names that would act on a
 // terminal or break a line are written so that they do not.
 func Events(o *runner.Outcome) string {
@@ -141,7 +143,7 @@ func Events(o *runner.Outcome) string {
 		fmt.Fprintf(&b, "%s by %s (%s)\n", f.Property, f.Mechanism.Ref, f.Mechanism.Name)
 	}
 	if violated == 0 {
-		b.WriteString("nothing violated\n")
+		b.WriteString(nothingViolated + "\n")
 	}
 	return b.String()
 }

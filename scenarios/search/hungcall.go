@@ -1,0 +1,29 @@
+package search
+
+import (
+	"slices"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// 70aa7684 saved some open calls as violations that now get the warning hung-call. A regression case with such a file
+// must keep passing.
+
+const becameWarning = "the recorded open call is still there, and now gets the warning hung-call"
+
+func onlyWarnsOfOpenCall(outcome *runner.Outcome) bool {
+	_, warns := outcome.Warnings[scenarios.HungCall]
+	return warns && checker.Overall(outcome.Verdicts) != checker.Violated
+}
+
+func (r *Replay) becameWarning(outcome *runner.Outcome) bool {
+	return !r.Holds && r.Property == checker.Recovery && r.Kind == checker.KindPending && onlyWarnsOfOpenCall(outcome)
+}
+
+func (s *Script) becameWarning(outcome *runner.Outcome) bool {
+	want, got := expectationOf(s.Expected), expectationOf(Events(outcome))
+	return slices.Equal(want.violations, []string{string(checker.Recovery) + " " + checker.KindPending}) &&
+		onlyWarnsOfOpenCall(outcome) && slices.Equal(append(want.events, nothingViolated), got.events)
+}
