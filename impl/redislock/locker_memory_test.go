@@ -115,6 +115,36 @@ func TestCleanupsInProgressAreBounded(t *testing.T) {
 	})
 }
 
+func TestWaitersThatSurvivedAnOutageLeaveTheQueue(t *testing.T) {
+	const waiters = 2100
+	withLink(t, func(t *testing.T, l *link) {
+		client, down := l.client(0), new(atomic.Bool)
+		var cleanups atomic.Int64
+		client.AddHook(stepHook{step: func(cmd redis.Cmder, replied bool) {
+			if !replied && strings.Contains(cmd.String(), " "+defaultPrefix+" ") {
+				cleanups.Add(1)
+				time.Sleep(100 * time.Millisecond) // so all are in progress at once
+			}
+		}})
+		client.AddHook(failingHook{down: down})
+		_, err := newLocker(t, l.client(0)).Acquire(t.Context(), "job")
+		succeed(t, err)
+		locks := newLocker(t, opaque{client})
+		ctx, cancel := context.WithCancel(t.Context())
+		for range waiters {
+			go func() { _, _ = locks.Acquire(ctx, "job") }()
+		}
+		time.Sleep(time.Second / 2)
+		down.Store(true)
+		time.Sleep(time.Second)
+		cancel()
+		synctest.Wait()
+		if n := cleanups.Load(); n != waiters {
+			t.Errorf("%d of %d waiters have a cleanup", n, waiters)
+		}
+	})
+}
+
 func TestCloseDropsFailedCalls(t *testing.T) {
 	withLink(t, func(t *testing.T, l *link) {
 		client, down := l.client(0), new(atomic.Bool)

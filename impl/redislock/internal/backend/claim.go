@@ -32,6 +32,7 @@ type claim struct {
 	sent     time.Time     // when the latest attempt was sent
 	took     time.Duration // the round trip of the latest refusal
 	queued   bool          // an attempt may have left a place
+	refused  bool          // Redis has answered an attempt with a refusal
 
 	// unusedValue is that of the latest lock key with which the claim has failed to enter; see ledgerAcquireScript.
 	unusedValue string
@@ -117,7 +118,7 @@ func (c *claim) attempt(ctx context.Context, wait bool) (*locker.Grant, position
 	if err != nil {
 		return nil, position{}, err
 	}
-	c.took = c.runtime.Clock.Since(c.sent)
+	c.took, c.refused = c.runtime.Clock.Since(c.sent), true
 	c.noteRoundTrip(c.took)
 	return nil, position{time.Duration(n[0]) * time.Millisecond, n[1], n[2] == 1}, locker.ErrTaken
 }

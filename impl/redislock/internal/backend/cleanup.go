@@ -10,8 +10,8 @@ import (
 const (
 	// A cleanup that begins while maxCleanups are in progress is tried only once.
 	maxCleanups = 1000
-	// A call whose request has failed gets no cleanup while maxDoubtfulCleanups of that kind are in progress. Waiters
-	// that give up without a failed request do not count, since thousands can do so at once.
+	// A call that has got only errors has no cleanup while maxDoubtfulCleanups of that kind are in progress. Waiters
+	// that are known to have a place do not count, since thousands can give up at once.
 	maxDoubtfulCleanups = 2 * maxCleanups
 )
 
@@ -19,7 +19,7 @@ const (
 func (c *claim) withdraw() {
 	lateGrant := c.ended.Swap(true) // only undoLateGrant withdraws an ended claim, and that one certainly had the key
 	c.leftovers.addFailed(c)
-	doubtful := c.inDoubt.Load() && !lateGrant
+	doubtful := !lateGrant && c.inDoubt.Load() && !c.refused
 	if doubtful {
 		inProgress := c.doubtfulCleanups.Add(1)
 		if inProgress > maxDoubtfulCleanups {
