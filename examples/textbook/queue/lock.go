@@ -23,7 +23,7 @@ type Lock struct {
 	// Timeout is the session timeout that the server has granted. The client does not report it, so request one within
 	// the server's maxSessionTimeout, which is 40 s by default, and pass that.
 	Timeout time.Duration
-	// Closed ends the cleanups in the background. Close it together with Conn.
+	// Closed ends the holds, and the cleanups in the background. Close it just before Conn.
 	Closed <-chan struct{}
 }
 
@@ -144,6 +144,9 @@ func (h *Hold) heartbeat(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
+			return
+		case <-h.lock.Closed:
+			h.lose()
 			return
 		case <-time.After(h.lock.Timeout / 8):
 		}

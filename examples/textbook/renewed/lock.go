@@ -36,7 +36,8 @@ type Hold struct {
 	lose     func()
 }
 
-// Acquire waits for the lock until ctx ends.
+// Acquire waits for the lock until ctx ends. A request that is under way then, and its cleanup, can each take as long
+// as the client's timeouts allow.
 func (l *Lock) Acquire(ctx context.Context) (*Hold, error) {
 	for {
 		hold, err := l.TryAcquire(ctx)
