@@ -31,6 +31,8 @@ type Phase struct {
 	PercentX, PercentY bool
 	// UnitX and UnitY name the unit of values that are no durations, such as "ppm" or "leases".
 	UnitX, UnitY string
+	// DirectionX and DirectionY are a word such as "slow" if the values ran with a minus sign.
+	DirectionX, DirectionY string
 
 	curves []phaseCurve
 }
@@ -68,22 +70,31 @@ type variedAxis struct {
 
 	fractional bool
 	unit       string
+	direction  string
 }
 
-func newVariedAxis(a PhaseAxis, fractional, percent bool, unit string) variedAxis {
+func newVariedAxis(a PhaseAxis, fractional, percent bool, unit, direction string) variedAxis {
 	if a.Duration {
 		unit = quantity.Time
 	} else if percent {
 		unit = quantity.Percent
 	}
-	return variedAxis{a, fractional, unit}
+	return variedAxis{a, fractional, unit, direction}
 }
 
-func (p *Phase) x() variedAxis { return newVariedAxis(p.X, p.FractionalX, p.PercentX, p.UnitX) }
-func (p *Phase) y() variedAxis { return newVariedAxis(p.Y, p.FractionalY, p.PercentY, p.UnitY) }
+func (p *Phase) x() variedAxis {
+	return newVariedAxis(p.X, p.FractionalX, p.PercentX, p.UnitX, p.DirectionX)
+}
+
+func (p *Phase) y() variedAxis {
+	return newVariedAxis(p.Y, p.FractionalY, p.PercentY, p.UnitY, p.DirectionY)
+}
 
 // words names the quantity.
 func (a variedAxis) words() string {
+	if a.direction != "" {
+		return quantityWords(a.Name) + " (" + a.direction + ")"
+	}
 	if a.unit == quantity.Percent {
 		return lossWords(quantityWords(a.Name))
 	}
@@ -152,6 +163,7 @@ type Threshold struct {
 	Probes     []Probe // in ascending order
 	Percent    bool    // the values are billionths of a percent
 	Unit       string  // of values that are no durations, such as "ppm" or "leases"
+	Direction  string  // a word such as "slow" if the values ran with a minus sign
 }
 
 // edge returns the violation that is nearest to the safe end of the range, or -1, and its name.
@@ -167,7 +179,7 @@ func (t *Threshold) edge() (index int, name string) {
 
 // Figure draws the values by their result.
 func (t *Threshold) Figure() (*Figure, error) {
-	x, probes := newVariedAxis(t.X, t.Fractional, t.Percent, t.Unit), t.Probes
+	x, probes := newVariedAxis(t.X, t.Fractional, t.Percent, t.Unit, t.Direction), t.Probes
 	if len(probes) == 0 {
 		return nil, errors.New("no value was tried")
 	}

@@ -106,7 +106,7 @@ func (e *envelopeCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	axes, err := e.axes(cmd)
 	if err == nil {
-		err = cmp.Or(e.nameAxes(axes, scenario, lock), named.CheckNotVaried(e.vary), e.flags.In.CheckOptions(named, scenario))
+		err = cmp.Or(e.nameAxes(axes), named.CheckNotVaried(e.vary), e.flags.In.CheckOptions(named, scenario))
 	}
 	if err != nil {
 		return err
@@ -185,9 +185,9 @@ func (e *envelopeCommand) axes(cmd *cobra.Command) ([]envelope.Axis, error) {
 	return axes, nil
 }
 
-func (e *envelopeCommand) nameAxes(axes []envelope.Axis, s *scenarios.Scenario, lock string) error {
+func (e *envelopeCommand) nameAxes(axes []envelope.Axis) error {
 	for _, axis := range axes {
-		e.names = append(e.names, signedName(axis, s, lock))
+		e.names = append(e.names, axis.Magnitude.String())
 	}
 	e.names = append(e.names, make([]string, len(e.predicted))...)
 	known := slices.Concat(e.vary, chart.PredictionNames(len(e.predicted)))
@@ -202,13 +202,17 @@ func (e *envelopeCommand) nameAxes(axes []envelope.Axis, s *scenarios.Scenario, 
 	return nil
 }
 
-// signedName names the quantity of an axis, and says so if its values run with a minus sign.
-func signedName(axis envelope.Axis, s *scenarios.Scenario, lock string) string {
-	name := axis.Magnitude.String()
-	if direction := scenarios.Quantity(name).Direction(s, lock); direction != "" {
-		return name + " (" + direction + ")"
+// direction is a word such as "slow" if the values of an axis run with a minus sign.
+func (e *envelopeCommand) direction(axis envelope.Axis) string {
+	return scenarios.Quantity(axis.Magnitude.String()).Direction(e.search.Scenario, e.search.Implementation)
+}
+
+// labelDirection is the direction, unless the user has labelled the axis.
+func (e *envelopeCommand) labelDirection(i int) string {
+	if e.names[i] != e.varied[i].Magnitude.String() {
+		return ""
 	}
-	return name
+	return e.direction(e.varied[i])
 }
 
 // splitRanges moves the ends of each QUANTITY=FROM,TO to their places among --from and --to.

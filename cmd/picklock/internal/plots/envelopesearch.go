@@ -35,8 +35,12 @@ func (e *envelopeCommand) bisect(cmd *cobra.Command, axis envelope.Axis) error {
 		return err
 	}
 	out, text := cmd.OutOrStdout(), axis.Magnitude.ValueText
-	fmt.Fprintf(out, "%s, against %s, %s at each value:\n", e.subject(),
-		signedName(axis, e.search.Scenario, e.search.Implementation), quantity.Plural(e.search.Seeds.Len(), "seed"))
+	varied := axis.Magnitude.String()
+	if direction := e.direction(axis); direction != "" {
+		varied += " (" + direction + ")"
+	}
+	fmt.Fprintf(out, "%s, against %s, %s at each value:\n", e.subject(), varied,
+		quantity.Plural(e.search.Seeds.Len(), "seed"))
 	held, broke := filepath.Join(e.folder, "held"), filepath.Join(e.folder, "broke")
 	if err := cmp.Or(e.save(cmd, held, bound.Held), e.save(cmd, broke, bound.Broke)); err != nil {
 		return err
@@ -76,7 +80,7 @@ func (e *envelopeCommand) bisect(cmd *cobra.Command, axis envelope.Axis) error {
 	return cmp.Or(e.writeFigure(out, bound.Probes[len(probes)-1].Scenario, func() (*chart.Figure, error) {
 		threshold := chart.Threshold{
 			Subject: e.subject(), X: e.phaseAxis(0, axis), Fractional: axis.Magnitude.Fractional(), Probes: probes,
-			Unit: axis.Magnitude.Unit(),
+			Unit: axis.Magnitude.Unit(), Direction: e.labelDirection(0),
 		}
 		return threshold.Figure()
 	}), cli.Exit(code))
@@ -157,6 +161,7 @@ func (e *envelopeCommand) grid(cmd *cobra.Command, x, y envelope.Axis) (err erro
 	phase := &chart.Phase{Subject: e.subject(), X: e.phaseAxis(0, x), Y: e.phaseAxis(1, y)}
 	phase.FractionalX, phase.FractionalY = x.Magnitude.Fractional(), y.Magnitude.Fractional()
 	phase.UnitX, phase.UnitY = x.Magnitude.Unit(), y.Magnitude.Unit()
+	phase.DirectionX, phase.DirectionY = e.labelDirection(0), e.labelDirection(1)
 	for i, text := range e.predicted {
 		err = phase.Predict(text, e.names[len(e.vary)+i], x.Magnitude.String(), y.Magnitude.String())
 		if err != nil {
