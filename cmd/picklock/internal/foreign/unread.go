@@ -21,8 +21,8 @@ var (
 	renewalWord = regexp.MustCompile(strings.Join(renewals, "|") + `|extend|touch|^ping|expire`)
 )
 
-// maxUnreadLease keeps identifiers and dates from being read as leases. A TTL with a unit in its name is neither, and
-// may be up to maxNamedLease.
+// maxUnreadLease keeps identifiers and dates from being read as leases. A TTL or a lease with a unit in its name is
+// neither, and may be up to maxNamedLease.
 const maxUnreadLease, maxNamedLease = 24 * time.Hour, 365 * 24 * time.Hour
 
 // unitOfSuffix has the endings of leaseKey that name a unit.
@@ -63,7 +63,7 @@ func (u unreadLease) length(unit time.Duration) time.Duration {
 	number, err := strconv.ParseFloat(u.text, 64)
 	nanoseconds := math.Round(number * float64(unit))
 	longest := maxUnreadLease
-	if u.unit != 0 && strings.Contains(strings.ToLower(u.key), "ttl") {
+	if u.unit != 0 && !strings.Contains(strings.ToLower(u.key), "expir") {
 		longest = maxNamedLease
 	}
 	if err == nil && nanoseconds > 0 && nanoseconds <= float64(longest) {
@@ -118,15 +118,28 @@ func (in *interpretation) readLeaseFields() {
 	}
 }
 
-// askAboutLeaseFields has a question for each possible unit of a field, unless the field only repeats --lease. With
-// --lease 2s, a "ttl" that is always 2000 repeats it. A "ttl" of 120 may be 120 ms or two minutes.
+// unitsThatRepeatLease has, for each field, the units in which one of its values equals --lease.
+func (in *interpretation) unitsThatRepeatLease() map[string][]time.Duration {
+	units := map[string][]time.Duration{}
+	for _, field := range in.unreadLeases {
+		_, err := strconv.ParseFloat(field.text, 64)
+		for _, unit := range in.possibleUnits(field) {
+			if err == nil && field.length(unit) == in.Lease && !slices.Contains(units[field.key], unit) {
+				units[field.key] = append(units[field.key], unit)
+			}
+		}
+	}
+	return units
+}
+
+// askAboutLeaseFields has a question for each possible unit of a field. With --lease 2s, a "ttl" of 120 may be 120 ms
+// or two minutes. If that field is 2000 in another call, it counts milliseconds.
 func (in *interpretation) askAboutLeaseFields() {
-	asked, repeatedIn := map[leaseField]bool{}, map[string]time.Duration{}
+	asked, known := map[leaseField]bool{}, in.unitsThatRepeatLease()
 	for position, field := range in.unreadLeases {
-		units := in.possibleUnits(field)
-		if unit := cmp.Or(repeatedIn[field.key], units[0]); field.length(unit) == in.Lease {
-			repeatedIn[field.key] = unit
-			continue
+		units := known[field.key]
+		if units == nil {
+			units = in.possibleUnits(field)
 		}
 		for _, unit := range units {
 			answer, length := leaseField{field.key, unit}, field.length(unit)

@@ -80,6 +80,8 @@ func TestReadings(t *testing.T) {
 		{"long-ttl.jsonl", "--lease 2s", `_seconds": 120`, `_minutes": 2`, 64, "line 3: .* lease of 2m0s"},
 		{"long-ttl.jsonl", "--lease 2s", `_seconds": 120`, `_milliseconds": 120000`, 64, "line 3: .* lease of 2m0s"},
 		{"long-ttl.jsonl", "--lease 2s", `_seconds": 120`, `_seconds": 172800`, 64, "line 3: .* lease of 48h"},
+		{"long-ttl.jsonl", "--lease 2s", `ttl_seconds": 120`, `lease_secs": 172800`, 64, "line 3: .* lease of 48h"},
+		{"long-ttl.jsonl", "--lease 2s", `_seconds": (?:(1)20|(2))`, `": ${1}${2}000`, 0, ""},
 		{"long-ttl.jsonl", "--lease 2s", `_seconds": \d+`, `": 2000`, 0, ""},
 		{"long-ttl.jsonl", "--lease 2s", `_seconds(": )(?:1(2)(0)|(2))`, `$1$2$3$3$3$4`, 64, "line 3: .* lease of 33m20s"},
 		{"expires-at-two.jsonl", "--lease 2s", `"expires_at": \d+`, `"ttl": 150`, 64, "line 2: .* lease of 150ms"},
