@@ -22,30 +22,50 @@ func coverFlags(covered []string) []string {
 	return flags
 }
 
-// coveredPackages are those that -coverpkg has selected; nil without that flag. The go command lists them in a file
-// only if it tests several packages, so otherwise the flag's patterns are resolved here.
+// coveredPackages are those that -coverpkg has selected. It is nil without that flag, and if the selection has a part
+// of the standard library, since the cover tool cannot read the files that the instrumented build adds to that.
 func (b *Build) coveredPackages(ctx context.Context) []string {
-	if testing.CoverMode() == "" {
+	patterns, workingFolder := b.coverSelection(ctx)
+	if patterns == nil {
 		return nil
 	}
-	var selected struct{ ImportPaths []string }
-	err := readJSON(filepath.Join(flag.Lookup("test.gocoverdir").Value.String(), "metafiles.txt"), &selected)
-	if err == nil && selected.ImportPaths != nil {
-		return selected.ImportPaths
-	}
-	arguments, workingFolder := goCommandLine()
-	patterns := coverPatterns(append(splitGoFlags(goFlags(ctx, b.Folder)), arguments...))
-	if patterns == "" {
-		return nil
-	}
-	list := exec.CommandContext(ctx, "go",
-		slices.Concat([]string{"list", "-e", "-find"}, b.plainFlags(), strings.Split(patterns, ","))...)
+	return listCovered(ctx, workingFolder, b.plainFlags(), patterns)
+}
+
+func listCovered(ctx context.Context, workingFolder string, flags, patterns []string) []string {
+	const standard = "std"
+	list := exec.CommandContext(ctx, "go", slices.Concat(
+		[]string{"list", "-e", "-find", "-f", "{{if .Standard}}" + standard + "{{else}}{{.ImportPath}}{{end}}"},
+		flags, patterns)...)
 	list.Dir = workingFolder
 	out, err := list.Output()
 	if err != nil || len(out) == 0 {
-		return strings.Split(patterns, ",") // the build reports what is wrong with them
+		return patterns // the build reports what is wrong with them
 	}
-	return strings.Fields(string(out))
+	packages := strings.Fields(string(out))
+	if slices.Contains(packages, standard) {
+		return nil
+	}
+	return packages
+}
+
+// coverSelection is what -coverpkg has selected, and the directory from which it counts. The go command lists the
+// packages in a file only if it tests several, so otherwise these are the flag's patterns.
+func (b *Build) coverSelection(ctx context.Context) (patterns []string, workingFolder string) {
+	if testing.CoverMode() == "" {
+		return nil, ""
+	}
+	var selected struct{ ImportPaths []string }
+	err := readJSON(filepath.Join(flag.Lookup("test.gocoverdir").Value.String(), "metafiles.txt"), &selected)
+	if err == nil && len(selected.ImportPaths) > 0 {
+		return selected.ImportPaths, b.Folder
+	}
+	arguments, workingFolder := goCommandLine()
+	list := coverPatterns(append(splitGoFlags(goFlags(ctx, b.Folder)), arguments...))
+	if list == "" {
+		return nil, ""
+	}
+	return strings.Split(list, ","), workingFolder
 }
 
 // coverPatterns is the value of the last -coverpkg among the words of a go command.

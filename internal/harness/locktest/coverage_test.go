@@ -1,0 +1,16 @@
+package locktest
+
+import (
+	"slices"
+	"testing"
+)
+
+func TestTheStandardLibraryIsNotCovered(t *testing.T) {
+	own := []string{"github.com/picklock-dev/picklock/internal/harness/locktest"}
+	if got := listCovered(t.Context(), ".", nil, []string{"."}); !slices.Equal(got, own) {
+		t.Errorf("got %q, want %q", got, own)
+	}
+	if got := listCovered(t.Context(), ".", nil, []string{".", "runtime"}); got != nil {
+		t.Errorf("with a standard package, got %q", got)
+	}
+}
