@@ -302,7 +302,7 @@ func (t *SweepTotals) fitFor(k *sweepKind) (*SweepTotals, error) {
 	}
 	ran, byNumber := t.only((*sweepCell).ran).cells, func(a, b *sweepCell) int { return cmp.Compare(a.Number, b.Number) }
 	heaviest := slices.MaxFunc(ran, byNumber)
-	if heaviest.Quantity == "think" {
+	if slices.Contains([]string{"think", "permits", "readers"}, heaviest.Quantity) {
 		heaviest = slices.MinFunc(ran, byNumber)
 	}
 	return t.only(func(c *sweepCell) bool { return c.Value == heaviest.Value }), nil

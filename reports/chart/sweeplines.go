@@ -286,6 +286,7 @@ func (l *lines) addBar(bars *series, p point) {
 // legendName says why a line has no points, and names the flaws that have no point to mark.
 func (l *lines) legendName(line sweepLine, name string, points []point) string {
 	var values, starved []string
+	var starvedWords string
 	var unmarked []*sweepCell
 	for _, c := range line.cells {
 		drawn := func(p point) bool { return p.cell == c || p.cell == c.stuckGroup }
@@ -293,11 +294,11 @@ func (l *lines) legendName(line sweepLine, name string, points []point) string {
 			values, unmarked = append(values, c.valueLabel()), append(unmarked, c, c.stuckGroup)
 		}
 		if c != nil && c.starves() && checkOf(l.kind.name) == waitCheck {
-			starved = append(starved, c.valueLabel())
+			starved, starvedWords = append(starved, c.valueLabel()), c.starvedWords()
 		}
 	}
 	if len(starved) > 0 {
-		name += " (a client starved at " + strings.Join(starved, ", ") + ")"
+		name += " (a client " + starvedWords + " at " + strings.Join(starved, ", ") + ")"
 	}
 	switch {
 	case len(values) > 0:

@@ -129,6 +129,14 @@ func (c *sweepCell) lacksWaitsByStarvation(check *windowCheck) bool {
 // starves is false for a short window, which a client of a fair lock can spend in the queue.
 func (c *sweepCell) starves() bool { return c.Starved > 0 && !c.hasFewerRounds(fewestRounds) }
 
+// starvedWords does not blame the lock for a whole run, which may end while a fair queue is still being served.
+func (c *sweepCell) starvedWords() string {
+	if c.Steady {
+		return "starved"
+	}
+	return "waited in vain"
+}
+
 // starvation names the points at which a client starved, for figures of waits and fairness; "" if there are none.
 func (t *SweepTotals) starvation(check *windowCheck) string {
 	starving := t.only((*sweepCell).starves)
@@ -136,7 +144,7 @@ func (t *SweepTotals) starvation(check *windowCheck) string {
 	if check == rateCheck || len(gaps) == 0 {
 		return ""
 	}
-	text := "A client starved for a whole run: " + listGaps(gaps, t.placeText) + "."
+	text := "A client " + starving.cells[0].starvedWords() + " for a whole run: " + listGaps(gaps, t.placeText) + "."
 	if starving.some(func(c *sweepCell) bool { return c.lacksWaitsByStarvation(check) }) {
 		text += " Waits are left out where that makes them too long to measure."
 	}
