@@ -36,10 +36,6 @@ type Call struct {
 	neverWaits     bool          // it is a job's call that was skipped, or the whole life of a leader loop
 }
 
-// skipPart is the part of a lease within which a job's call returns if it skips its work. One that takes longer has
-// waited, and then given up.
-const skipPart = 100
-
 // Acquires reports whether it asks for a lock.
 func (c *Call) Acquires() bool { return c.F == history.Acquire || c.F == history.TryAcquire }
 
@@ -107,11 +103,21 @@ func OfClaims(tl *checker.Timeline) (*Run, error) {
 		if c.end != checker.None {
 			c.Took = tl.Events[c.end].Time - c.Time
 		}
-		isSkipped := tl.Header.Job != nil && c.Outcome == Refused && c.Took <= tl.Header.Lease/skipPart
-		c.neverWaits = tl.Header.Loop != nil || isSkipped
+		c.neverWaits = tl.Header.Loop != nil
 		r.Calls = append(r.Calls, c)
 	}
 	return r, nil
+}
+
+// MarkSkipped names the calls of a job that returned without work and without waiting, by the indexes of their
+// invocations. The history does not show that; runner.Outcome does.
+func (r *Run) MarkSkipped(invocations []int64) {
+	for _, index := range invocations {
+		i, found := slices.BinarySearchFunc(r.Calls, index, func(c Call, n int64) int { return cmp.Compare(c.Index, n) })
+		if found {
+			r.Calls[i].neverWaits = true
+		}
+	}
 }
 
 func (c *Call) outcome(answer *history.Event, began map[int64]bool) Outcome {

@@ -38,14 +38,29 @@ func TestSpanCoversWaitsInVain(t *testing.T) {
 	}
 }
 
-func TestAJobWaitsUnlessItSkipsAtOnce(t *testing.T) {
-	for took, want := range map[time.Duration]int{2 * time.Millisecond: 0, 19 * time.Second: 1} {
-		h := &history.History{Header: history.Header{Lease: time.Minute, Job: &history.Job{}}, Events: []history.Event{
-			{Index: 1, Process: 1, Type: history.Invoke, F: history.Acquire, Key: "k"},
-			{Index: 2, Time: took, Process: 1, Type: history.Fail, F: history.Acquire, Key: "k"},
-		}}
-		if got := len(measured(t, h).Unfinished()); got != want {
-			t.Errorf("a call that returns after %v gives %d unfinished waits, want %d", took, got, want)
-		}
+func TestAJobWaitsUnlessItSkips(t *testing.T) {
+	run := measured(t, &history.History{Header: history.Header{Job: &history.Job{}}, Events: []history.Event{
+		{Index: 1, Process: 1, Type: history.Invoke, F: history.Acquire, Key: "k"},
+		{Index: 2, Process: 2, Type: history.Invoke, F: history.Acquire, Key: "k"},
+		{Index: 3, Time: 1, Process: 1, Type: history.Fail, F: history.Acquire, Key: "k"},
+		{Index: 4, Time: 2, Process: 2, Type: history.Fail, F: history.Acquire, Key: "k"},
+	}})
+	run.MarkSkipped([]int64{2})
+	if got := run.Unfinished(); !slices.Equal(got, Distribution{1}) {
+		t.Errorf("the unfinished waits are %v, want only that of the first call", got)
+	}
+}
+
+func TestALoopLacksALeaderUntilTheRunEnds(t *testing.T) {
+	run := measured(t, &history.History{Header: history.Header{Loop: &history.Loop{}}, Events: []history.Event{
+		{Index: 1, Process: 1, Type: history.Invoke, F: history.Acquire, Key: "k"},
+		{Index: 2, Time: time.Second, Process: 1, Type: history.Info, F: history.Duty},
+		{Index: 3, Time: 2 * time.Second, Process: 1, Type: history.Info, F: history.Return},
+		{Index: 4, Time: 2 * time.Second, Process: 1, Type: history.Fail, F: history.Acquire, Key: "k"},
+		{Index: 5, Time: 30 * time.Second, Process: history.ProcessFault, Type: history.Info, F: history.WorkloadEnd},
+	}})
+	loop := run.Summary().Loop
+	if !slices.Equal(loop.Leaderless, Distribution{int64(28 * time.Second)}) || loop.LongestGap != 29*time.Second {
+		t.Errorf("got %+v, want 28 s without a leader and 29 s without a duty", loop)
 	}
 }

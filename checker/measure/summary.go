@@ -73,6 +73,9 @@ func (r *Run) Summary() *Summary {
 	for i := range r.Holds {
 		last, firstEnd = max(last, r.Holds[i].End), min(firstEnd, r.Holds[i].End)
 	}
+	if r.Header.Loop != nil {
+		last = r.End // a leader is still wanted after all loops have returned
+	}
 	s := r.summaryOf(first, last)
 	if released > last { // the last grant also costs its release
 		s.Requests, s.WakeUps = within(r.Requests, first, released), within(r.WakeUps, first, released)

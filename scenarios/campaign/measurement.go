@@ -78,6 +78,7 @@ func summarise(s *scenarios.Scenario, outcome *runner.Outcome) (*measure.Summary
 	if len(outcome.Requests) > 0 {
 		run.Requests, run.WakeUps = outcome.Requests, outcome.WakeUps
 	}
+	run.MarkSkipped(outcome.Skipped)
 	for _, ranges := range outcome.Busy {
 		periods := make([]measure.Period, len(ranges))
 		for i, r := range ranges {

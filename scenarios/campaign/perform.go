@@ -73,6 +73,7 @@ func (p performer) perform(locks *runner.Locks, t task) answer {
 			Scenario: s, Implementation: t.Implementation, Locks: locks, Seed: seed, Transport: t.Transport,
 			Strategy: strategyOf(seed, t.Strategies), Trace: sim.HashOnly,
 			Oversleep: oversleepOf(s, seed, t.Oversleep, t.Sparing, t.Brief), WholeFlood: t.WholeFlood || t.Measured,
+			ListsSkipped: t.Measured,
 		}
 		outcome, one := p.runConfirmed(setup, t)
 		if crash, is := errors.AsType[*lockcode.Crash](outcome.Err); is {

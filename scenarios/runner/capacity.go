@@ -54,6 +54,9 @@ func (r *run) limitZooKeeper(options *zookeeper.Options) {
 // measureLoad tells the outcome how busy the servers were.
 func (r *run) measureLoad(outcome *Outcome) {
 	outcome.Requests, outcome.WakeUps = r.recorder.requests, r.recorder.wakeUps
+	if r.recorder.skips != nil {
+		outcome.Skipped = r.recorder.skips.skipped
+	}
 	if r.world == nil {
 		return
 	}

@@ -295,6 +295,7 @@ func (r *run) build() {
 	}
 	r.recorder.abandoned = map[*sim.Node]*abandonedAcquires{}
 	r.followTraffic()
+	r.followSkips()
 	r.backend.build()
 	if s.TimeServer {
 		r.timeServer = &timeService{}

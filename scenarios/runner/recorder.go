@@ -40,6 +40,7 @@ type recorder struct {
 	calls   map[int]*lockCall
 	log     requests.Log
 	traffic *trafficRecorder // nil = it is not followed
+	skips   *skipRecorder    // nil unless Setup.ListsSkipped is set for a job
 	threads []*client        // all that ever ran, by process
 	// executing is the request that Redis executes right now.
 	executing requests.Request
@@ -68,6 +69,7 @@ func (r *recorder) add(e history.Event) {
 	e.Time = r.world.Now()
 	r.called(&e)
 	r.traffic.event(&e)
+	r.skips.event(&e)
 	r.history.Events = append(r.history.Events, e)
 	if r.memory != nil {
 		r.memory.event(&r.history.Events[e.Index-1])

@@ -56,6 +56,8 @@ type Setup struct {
 	// WholeFlood keeps a flood of requests from ending the run, see Outcome.CutShort. Set it if the violation may be
 	// accepted.
 	WholeFlood bool `json:",omitempty"`
+	// ListsSkipped asks for Outcome.Skipped.
+	ListsSkipped bool `json:",omitempty"`
 	// FloodByPace ends the run where 70aa7684 did. A run that that release has cut short and saved is replayed with it.
 	FloodByPace bool `json:",omitempty"`
 
@@ -126,6 +128,9 @@ type Outcome struct {
 	Exchanges         []Exchange // with Redis machines; nil unless the setup asks for them
 	Frames            []Frame    // the same of the ZooKeeper machine
 	Err               error      // the run could not be finished
+	// Skipped has the invocations of the calls of a job that returned without work and without waiting. It is nil unless
+	// the setup asks for it.
+	Skipped []int64 `json:",omitempty"`
 	// Busy has, for each server with a service time, the periods in which it worked.
 	Busy [][]sim.Range `json:"-"`
 	// Trail answers Setup.Route.

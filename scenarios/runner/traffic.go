@@ -66,6 +66,9 @@ func (r *recorder) followRedis(options *redis.Options) {
 		if r.traffic != nil {
 			r.traffic.Blocked(conn)
 		}
+		if r.skips != nil {
+			r.skips.Blocked(conn)
+		}
 	}
 }
 

@@ -124,7 +124,7 @@ func (g *generator) repeat(run *measure.SweepRun) *recount {
 		g.Fatal(err)
 	}
 	setup := g.setup(s)
-	setup.Seed, setup.WholeFlood = run.Seed, true
+	setup.Seed, setup.WholeFlood, setup.ListsSkipped = run.Seed, true, true
 	return newRecount(g.finish(setup), s.Grants > 0)
 }
 

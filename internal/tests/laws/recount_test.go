@@ -94,7 +94,7 @@ func (r *recount) readAcquires() {
 			delete(open, e.Process)
 			if isAcquire(e) {
 				a.result = e.Type
-				a.waiting = a.waiting && (r.header.Job == nil || e.Type != history.Fail || 100*(e.Time-a.Time) > r.header.Lease)
+				a.waiting = a.waiting && !slices.Contains(r.Skipped, a.Index)
 			}
 		}
 	}
@@ -157,6 +157,9 @@ func (r *recount) findSpan() {
 		}
 		for _, h := range r.holds {
 			r.to = max(r.to, h.to)
+		}
+		if r.header.Loop != nil {
+			r.to = r.end
 		}
 	}
 	r.counted = where(r.acquires, func(a *acquire) bool { return a.Time >= r.from || a.result == "" })

@@ -217,6 +217,19 @@ func (t *Traffic) Settle() {
 	})
 }
 
+// Idle is for how long a machine has not been waiting for a request that got its reply. It also counts as idle while
+// the server has blocked a request.
+func (t *Traffic) Idle(w *Watch) (idle time.Duration) {
+	busyUntil := w.since
+	for _, x := range w.exchanges {
+		if !x.failed() && !x.blocked {
+			idle += max(x.Sent-busyUntil, 0)
+			busyUntil = max(busyUntil, x.Ended)
+		}
+	}
+	return idle + t.now() - busyUntil
+}
+
 // Attempts lists the requests.
 func (w *Watch) Attempts() []history.Attempt { return attemptsOf(w.exchanges) }
 

@@ -1,0 +1,52 @@
+package runner
+
+import (
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/requests"
+)
+
+// skipRecorder tells the calls of a job that skip their work from those that wait for the lock and give up. Both return
+// without work, but the first kind spends all its time on requests. See Outcome.Skipped.
+type skipRecorder struct {
+	*requests.Traffic
+
+	calls   map[int]watchedAcquire // by process
+	skipped []int64
+}
+
+type watchedAcquire struct {
+	index int64
+	watch *requests.Watch
+}
+
+func (r *run) followSkips() {
+	if !r.setup.ListsSkipped || r.recorder.history.Header.Job == nil {
+		return
+	}
+	clients := map[string]bool{}
+	for i := 1; i <= r.scenario.Clients; i++ {
+		clients[scenarios.Client(i)] = true
+	}
+	traffic := requests.NewTraffic(r.world.Now, func(machine string) bool { return !clients[machine] })
+	traffic.RoundTrip = 2 * r.scenario.Latency.Max
+	r.world.AddWitness(traffic)
+	r.recorder.skips = &skipRecorder{Traffic: traffic, calls: map[int]watchedAcquire{}}
+}
+
+// event sees each event once it has its index.
+func (s *skipRecorder) event(e *history.Event) {
+	if s == nil || e.F != history.Acquire && e.F != history.Crash {
+		return
+	}
+	if call, open := s.calls[e.Process]; open {
+		if e.Type == history.Fail && s.Idle(call.watch) <= 2*s.RoundTrip { // a PING counts as idle time
+			s.skipped = append(s.skipped, call.index)
+		}
+		s.Stop(call.watch)
+		delete(s.calls, e.Process)
+	}
+	if e.Type == history.Invoke {
+		s.calls[e.Process] = watchedAcquire{e.Index, s.Watch(e.Node, 0)}
+	}
+}
