@@ -17,6 +17,7 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/redislock"
+	"github.com/picklock-dev/picklock/internal/base/chance"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -44,6 +45,7 @@ implementations: {%q: {knobs: %s}}
 
 // predict simulates the trial, and returns the anomalies that any seed shows.
 func (tr trial) predict(t *testing.T) outcome {
+	chance.Prepare(t) // the Cluster client draws from math/rand
 	predicted := outcome{}
 	for _, l := range tr.on.locks {
 		setup := runner.Setup{Implementation: l.entry, Transport: runner.Direct, WorkloadOnly: true}
