@@ -102,12 +102,12 @@ func (s journalScenario) parse() (*scenarios.Scenario, error) {
 // same ignores the descriptions of a built-in scenario, which a later release may have reworded, the key "aim",
 // which it may have added, and the default seeds.
 func (s journalScenario) same(other journalScenario) bool {
-	return s == other || !s.Own && !other.Own && s.Word == other.Word && s.withoutProse() == other.withoutProse()
+	return s == other || s.Own == other.Own && s.Word == other.Word && s.withoutProse() == other.withoutProse()
 }
 
 func (s journalScenario) withoutProse() string {
 	scenario, err := s.parse()
-	if err != nil {
+	if err != nil || s.Own && s.Word != scenario.Name { // one of the suite is Own too, but its word is no path
 		return s.Text
 	}
 	scenario.About, scenario.Aim, scenario.Seeds = "", false, 1
