@@ -64,16 +64,12 @@ func (row *Row) DefaultSeeds() scenarios.Seeds {
 	return seeds
 }
 
-// IsLateCase reports whether a default seed is one that an earlier release's limit on enumerated cases left out.
+// IsLateCase reports whether a default seed is one that the suite of 70aa7684 left out. The limit in a user's own file
+// still selects the same cases.
 func (row *Row) IsLateCase(seed uint64) bool {
 	e := row.enumeration()
-	if e == nil || !slices.Equal(row.Seeds, row.DefaultSeeds()) {
-		return false
-	}
-	if row.Scenario.Source != "" { // the user's file has had its own limit in each release
-		return seed > uint64(row.Scenario.Seeds)
-	}
-	return !e.RanInEachRelease(seed)
+	isOfSuite := row.Scenario.Word() == row.Scenario.Name
+	return e != nil && isOfSuite && slices.Equal(row.Seeds, row.DefaultSeeds()) && !e.RanFormerly(seed)
 }
 
 // Gaps lists the steps and disturbances that have no result among the row's Cases.

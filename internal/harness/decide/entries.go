@@ -237,12 +237,17 @@ func (c *entryCheck) unlisted(k campaign.KnownDefect, owned occurrences) (unlist
 	listedBugs := slices.Concat(slices.DeleteFunc(owned.named(k.Name).byBug(k.Name), func(bug occurrences) bool {
 		return !slices.ContainsFunc(listed, func(x occurrence) bool { return bug.has(x.Defect) })
 	})...)
-	for _, x := range owned.where(func(x occurrence) bool { return !covers(x) }) {
+	uncovered := owned.where(func(x occurrence) bool { return !covers(x) })
+	early := owned.where(func(x occurrence) bool {
+		alike := func(other occurrence) bool { return signature(other) == signature(x) }
+		return slices.ContainsFunc(uncovered, alike) && !x.isLate()
+	})
+	for _, x := range uncovered {
 		if listedBugs.has(x.Defect) && accepted.CoversPlace(k.KnownDefect, x.seed()) {
 			related = append(related, x)
 			continue
 		}
-		same := owned.where(func(other occurrence) bool { return signature(other) == signature(x) && !other.isLate() })
+		same := early.where(func(other occurrence) bool { return signature(other) == signature(x) })
 		if len(same) == 0 {
 			related = append(related, x)
 			continue
