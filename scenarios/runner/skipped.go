@@ -1,16 +1,22 @@
 package runner
 
 import (
+	"time"
+
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 )
 
+// Reading the clock takes simulated time, and a script is sent again after NOSCRIPT.
+const longestSkipPause, mostSkipRepeats = time.Millisecond, 2
+
 // skipRecorder tells the calls of a job that skip their work from those that wait for the lock and give up. Both return
-// without work, but the first kind spends all its time on requests. See Outcome.Skipped.
+// without work, but the first kind neither pauses nor keeps asking. See Outcome.Skipped.
 type skipRecorder struct {
 	*requests.Traffic
 
+	onRedis bool
 	calls   map[int]watchedAcquire // by process
 	skipped []int64
 }
@@ -29,9 +35,10 @@ func (r *run) followSkips() {
 		clients[scenarios.Client(i)] = true
 	}
 	traffic := requests.NewTraffic(r.world.Now, func(machine string) bool { return !clients[machine] })
-	traffic.RoundTrip = 2 * r.scenario.Latency.Max
+	onRedis := r.scenario.Server == scenarios.RedisMachine
+	traffic.FollowsPings = onRedis // those of ZooKeeper are no part of a call
 	r.world.AddWitness(traffic)
-	r.recorder.skips = &skipRecorder{Traffic: traffic, calls: map[int]watchedAcquire{}}
+	r.recorder.skips = &skipRecorder{Traffic: traffic, onRedis: onRedis, calls: map[int]watchedAcquire{}}
 }
 
 // event sees each event once it has its index.
@@ -40,7 +47,7 @@ func (s *skipRecorder) event(e *history.Event) {
 		return
 	}
 	if call, open := s.calls[e.Process]; open {
-		if e.Type == history.Fail && s.Idle(call.watch) <= 2*s.RoundTrip { // a PING counts as idle time
+		if e.Type == history.Fail && !s.hasWaited(call.watch) {
 			s.skipped = append(s.skipped, call.index)
 		}
 		s.Stop(call.watch)
@@ -49,4 +56,9 @@ func (s *skipRecorder) event(e *history.Event) {
 	if e.Type == history.Invoke {
 		s.calls[e.Process] = watchedAcquire{e.Index, s.Watch(e.Node, 0)}
 	}
+}
+
+// hasWaited ignores repeats on ZooKeeper, where a single attempt and its cleanup list the queue several times.
+func (s *skipRecorder) hasWaited(w *requests.Watch) bool {
+	return s.Idle(w) > longestSkipPause || s.onRedis && w.MostRepeats() > mostSkipRepeats
 }

@@ -12,6 +12,8 @@ import (
 type Traffic struct {
 	// NamesServers has each attempt say where it went.
 	NamesServers bool
+	// FollowsPings takes a PING for a request like any other.
+	FollowsPings bool
 	// RoundTrip is the longest that a request takes without a fault.
 	RoundTrip time.Duration
 	// IsLock, if set, knows the lock keys. Only a request for one of them then makes up for one that failed.
@@ -41,11 +43,15 @@ type exchange struct {
 	history.Attempt
 
 	command string // with its script, if it runs one
+	target  target // empty for a request without arguments
 	aside   bool   // it names no lock key
 	arrived bool
 	blocked bool   // the server has made it wait
 	reply   uint64 // the number of the message that answers it; 0 = none yet
 }
+
+// target is a server, a command and its first argument, such as a key or a script.
+type target [3]string
 
 // NewTraffic follows the requests to the machines for which isServer is true.
 func NewTraffic(now func() time.Duration, isServer func(machine string) bool) *Traffic {
@@ -71,7 +77,7 @@ func (t *Traffic) Message(fate sim.Fate, m *sim.Message) {
 		t.sent(m)
 	case len(pending) == 0 || m.Unasked:
 	case fate == sim.FateDelivered && !m.Reply:
-		if i := slices.IndexFunc(pending, func(x *exchange) bool { return !x.arrived }); i >= 0 && m.Command() != "PING" {
+		if i := slices.IndexFunc(pending, func(x *exchange) bool { return !x.arrived }); i >= 0 && !t.ignores(m) {
 			pending[i].arrived = true
 		}
 	case fate == sim.FateWritten && m.Number > 0:
@@ -89,6 +95,8 @@ func (t *Traffic) Message(fate sim.Fate, m *sim.Message) {
 		})
 	}
 }
+
+func (t *Traffic) ignores(m *sim.Message) bool { return !t.FollowsPings && m.Command() == "PING" }
 
 // Unavailable notes that a server's state kept it from serving a request of a connection.
 func (t *Traffic) Unavailable(conn uint64) {
@@ -114,12 +122,15 @@ func (t *Traffic) sent(m *sim.Message) {
 	case m.Number == 0 && !dial:
 		t.Broken(m.Conn()) // the client has given up
 		return
-	case m.Command() == "PING" || !t.isServer(m.Server().Name()) || t.isServer(m.Client().Name()):
+	case t.ignores(m) || !t.isServer(m.Server().Name()) || t.isServer(m.Client().Name()):
 		return
 	}
 	x := &exchange{Attempt: history.Attempt{Sent: max(t.now(), 0), Dial: dial}, command: m.Command()}
 	if len(m.Args) > 1 && (x.command == "EVAL" || x.command == "EVALSHA") {
 		x.command = m.Args[1]
+	}
+	if len(m.Args) > 1 {
+		x.target = target{m.Server().Name(), m.Args[0], m.Args[1]}
 	}
 	if dial && t.EarlyTimeout != nil {
 		t.conns[m.Client().Name()] = append(t.conns[m.Client().Name()], m.Conn())
@@ -228,6 +239,18 @@ func (t *Traffic) Idle(w *Watch) (idle time.Duration) {
 		}
 	}
 	return idle + t.now() - busyUntil
+}
+
+// MostRepeats is how often the machine has sent the same command, with the same first argument, to one server.
+func (w *Watch) MostRepeats() (most int) {
+	sent := map[target]int{}
+	for _, x := range w.exchanges {
+		if x.target != (target{}) {
+			sent[x.target]++
+			most = max(most, sent[x.target])
+		}
+	}
+	return most
 }
 
 // Attempts lists the requests.
