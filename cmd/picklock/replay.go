@@ -267,6 +267,9 @@ func (r *replayCommand) replayScript(out io.Writer, name string) error {
 			return cli.Internal(err)
 		}
 		cli.WriteLine(out, "\n", "updated "+name)
+	case script.BecameWarning(outcome):
+		cli.WriteLine(out, "\n", "the run is as "+name+" says, but its open call is now only a warning")
+		cli.WriteLine(out, "warning hung-call: ", outcome.Warnings[scenarios.HungCall])
 	default:
 		fmt.Fprintf(out, "\n%s\nupdate the script with: %s\n", script.Difference(events),
 			r.in.Again("replay", name, "--rewrite"))

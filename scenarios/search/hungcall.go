@@ -22,7 +22,8 @@ func (r *Replay) becameWarning(outcome *runner.Outcome) bool {
 	return !r.Holds && r.Property == checker.Recovery && r.Kind == checker.KindPending && onlyWarnsOfOpenCall(outcome)
 }
 
-func (s *Script) becameWarning(outcome *runner.Outcome) bool {
+// BecameWarning reports whether the run is as the script says, except that its open call only gets the warning.
+func (s *Script) BecameWarning(outcome *runner.Outcome) bool {
 	want, got := expectationOf(s.Expected), expectationOf(Events(outcome))
 	return slices.Equal(want.violations, []string{string(checker.Recovery) + " " + checker.KindPending}) &&
 		onlyWarnsOfOpenCall(outcome) && slices.Equal(append(want.events, nothingViolated), got.events)

@@ -129,7 +129,7 @@ func (r *Replay) compare(outcome *runner.Outcome) (bool, string) {
 }
 
 func (s *Script) compare(outcome *runner.Outcome) (bool, string) {
-	if s.becameWarning(outcome) {
+	if s.BecameWarning(outcome) {
 		return true, becameWarning
 	}
 	if events := Events(outcome); !s.Matches(events) {
