@@ -64,12 +64,16 @@ func (row *Row) DefaultSeeds() scenarios.Seeds {
 	return seeds
 }
 
-// IsLateCase reports whether a default seed is one that the suite of 70aa7684 left out. The limit in a user's own file
-// still selects the same cases.
+// IsLateCase reports whether a default seed is one that an earlier release's limit on enumerated cases left out.
 func (row *Row) IsLateCase(seed uint64) bool {
 	e := row.enumeration()
-	isOfSuite := row.Scenario.Word() == row.Scenario.Name
-	return e != nil && isOfSuite && slices.Equal(row.Seeds, row.DefaultSeeds()) && !e.RanFormerly(seed)
+	if e == nil || !slices.Equal(row.Seeds, row.DefaultSeeds()) {
+		return false
+	}
+	if s := row.Scenario; s.Word() != s.Name { // the user's file has had its own limit in each release
+		return seed > uint64(s.Seeds)
+	}
+	return !e.RanInEachRelease(seed)
 }
 
 // Gaps lists the steps and disturbances that have no result among the row's Cases.

@@ -35,19 +35,22 @@ func TestLateCasesAreThoseBeyondTheFormerLimit(t *testing.T) {
 	}
 	row.Seeds = row.DefaultSeeds()
 	cases := len(row.enumeration().Cases())
-	countLate := func() (late int) {
-		for seed := range scenarios.SeedsUpTo(cases).All() {
-			if row.IsLateCase(seed) {
-				late++
-			}
+	var early, leftOutByRank int
+	for seed := range scenarios.SeedsUpTo(cases).All() {
+		switch isLate := row.IsLateCase(seed); {
+		case seed > plan.FormerLimit && !isLate:
+			t.Errorf("seed %d is not late, although 006e92f2 left it out", seed)
+		case seed <= plan.FormerLimit && isLate:
+			leftOutByRank++
+		case !isLate:
+			early++
 		}
-		return late
 	}
-	if late := countLate(); late == 0 || late != cases-plan.FormerLimit {
-		t.Errorf("%d of %d cases are late", late, cases)
+	if early == 0 || leftOutByRank == 0 {
+		t.Errorf("of the first cases, %d are early and %d late; want some of each", early, leftOutByRank)
 	}
 	row.Scenario.Source = "own.yaml"
-	if late := countLate(); late != 0 {
-		t.Errorf("%d cases of a user's file are late", late)
+	if row.IsLateCase(uint64(cases)) {
+		t.Error("a case within the limit of a user's file is late")
 	}
 }

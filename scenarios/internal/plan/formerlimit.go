@@ -18,8 +18,11 @@ const rankedVersion = 4
 // leastOthers is how many further cases ran if the essential ones used up the limit.
 const leastOthers = 60
 
-// RanFormerly reports whether the default seeds of 70aa7684 had a case.
-func (e *Enumeration) RanFormerly(seed uint64) bool {
+// RanInEachRelease reports whether the default seeds of all earlier releases had a case.
+func (e *Enumeration) RanInEachRelease(seed uint64) bool {
+	if seed > FormerLimit {
+		return false
+	}
 	return slices.ContainsFunc(e.rankedSeeds(FormerLimit), func(r scenarios.SeedRange) bool {
 		return r.First <= seed && seed <= r.Last
 	})
