@@ -61,8 +61,15 @@ func (r *runCommand) attachJournal(
 		if c.Brief = stored.Brief; !cmd.Flags().Changed("oversleep") {
 			c.Oversleep, c.Sparing = stored.Oversleep, stored.Sparing
 		}
-		if err := journal.Fits(c, journal.Build()); err != nil {
+		asked, followsBuild := *c, len(args) == 0 && journal.Build() != build
+		if followsBuild { // each build has its own default scenarios
+			asked.Scenarios, asked.Only = stored.Scenarios, stored.Only
+		}
+		if err := journal.Fits(&asked, journal.Build()); err != nil {
 			return nil, fmt.Errorf("--resume: %s: %w; omit --resume to start a new campaign", journal.Dir(), err)
+		}
+		if followsBuild {
+			stored.Scenarios, stored.Only = c.Scenarios, c.Only
 		}
 	}
 	stored.Locks, stored.Workers, stored.Clock, r.next = c.Locks, c.Workers, c.Clock, false
