@@ -8,15 +8,14 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 )
 
-// Reading the clock takes simulated time, and a script is sent again after NOSCRIPT.
-const longestSkipPause, mostSkipRepeats = time.Millisecond, 2
+// Reading the clock takes simulated time. One attempt on ZooKeeper, with its cleanup, can list the queue several times.
+const longestSkipPause, mostSkipRepeats = time.Millisecond, 4
 
 // skipRecorder tells the calls of a job that skip their work from those that wait for the lock and give up. Both return
 // without work, but the first kind neither pauses nor keeps asking. See Outcome.Skipped.
 type skipRecorder struct {
 	*requests.Traffic
 
-	onRedis bool
 	calls   map[int]watchedAcquire // by process
 	skipped []int64
 }
@@ -35,10 +34,9 @@ func (r *run) followSkips() {
 		clients[scenarios.Client(i)] = true
 	}
 	traffic := requests.NewTraffic(r.world.Now, func(machine string) bool { return !clients[machine] })
-	onRedis := r.scenario.Server == scenarios.RedisMachine
-	traffic.FollowsPings = onRedis // those of ZooKeeper are no part of a call
+	traffic.FollowsPings = r.scenario.Server == scenarios.RedisMachine // those of ZooKeeper are no part of a call
 	r.world.AddWitness(traffic)
-	r.recorder.skips = &skipRecorder{Traffic: traffic, onRedis: onRedis, calls: map[int]watchedAcquire{}}
+	r.recorder.skips = &skipRecorder{Traffic: traffic, calls: map[int]watchedAcquire{}}
 }
 
 // event sees each event once it has its index.
@@ -58,7 +56,6 @@ func (s *skipRecorder) event(e *history.Event) {
 	}
 }
 
-// hasWaited ignores repeats on ZooKeeper, where a single attempt and its cleanup list the queue several times.
 func (s *skipRecorder) hasWaited(w *requests.Watch) bool {
-	return s.Idle(w) > longestSkipPause || s.onRedis && w.MostRepeats() > mostSkipRepeats
+	return s.Idle(w) > longestSkipPause || w.MostRepeats() > mostSkipRepeats
 }
