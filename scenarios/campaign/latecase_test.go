@@ -35,19 +35,29 @@ func TestLateCasesAreThoseBeyondTheFormerLimit(t *testing.T) {
 	}
 	row.Seeds = row.DefaultSeeds()
 	cases := len(row.enumeration().Cases())
-	var early, leftOutByRank int
+	var early, leftOutByRank uint64
 	for seed := range scenarios.SeedsUpTo(cases).All() {
 		switch isLate := row.IsLateCase(seed); {
 		case seed > plan.FormerLimit && !isLate:
 			t.Errorf("seed %d is not late, although 006e92f2 left it out", seed)
 		case seed <= plan.FormerLimit && isLate:
-			leftOutByRank++
+			leftOutByRank = seed
 		case !isLate:
-			early++
+			early = seed
 		}
 	}
 	if early == 0 || leftOutByRank == 0 {
-		t.Errorf("of the first cases, %d are early and %d late; want some of each", early, leftOutByRank)
+		t.Fatalf("among the first cases, %d is early and %d late; want one of each", early, leftOutByRank)
+	}
+	defect := Defect{Name: "data/stale/unlocked-read", Signature: "ship()"}
+	defect.Seed = leftOutByRank
+	row.FirstPass = map[uint64]CaseResult{leftOutByRank: {Defect: &defect}, early: {Passed: true}}
+	if !row.OnlyLateCasesShow(defect) {
+		t.Error("a defect of a late case is not late")
+	}
+	row.FirstPass[early] = CaseResult{Defect: &defect}
+	if row.OnlyLateCasesShow(defect) {
+		t.Error("a defect is late although an early case shows it too")
 	}
 	row.Scenario.Source = "own.yaml"
 	if row.IsLateCase(uint64(cases)) {

@@ -86,7 +86,7 @@ func (all occurrences) uncounted() string {
 
 // isLate reports whether only cases show it that an earlier release left out. An entry may be from that release, and
 // then cannot have their signatures or needs.
-func (x occurrence) isLate() bool { return x.row.IsLateCase(x.Seed) }
+func (x occurrence) isLate() bool { return x.row.OnlyLateCasesShow(x.Defect) }
 
 // seed is what the rules for entries know of an occurrence.
 func (x occurrence) seed() cause.Defect {
