@@ -202,9 +202,9 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 		cli.WriteLine(out, "not violated, as the file says: ", file.Violation())
 	default:
 		cli.WriteLine(out, "violation not reproduced: ", file.Violation())
-		if text, warns := played.Outcome.Warnings[scenarios.HungCall]; warns {
-			cli.WriteLine(out, "warning hung-call: ", text)
-		}
+	}
+	if text, warns := played.Outcome.Warnings[scenarios.HungCall]; warns && file.Property == checker.Recovery {
+		cli.WriteLine(out, "warning hung-call: ", text)
 	}
 	if err := r.keep(out, setup, played.Outcome); err != nil {
 		return err

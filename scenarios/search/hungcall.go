@@ -9,7 +9,7 @@ import (
 )
 
 // 70aa7684 saved some open calls as violations that now get the warning hung-call. A regression case with such a file
-// must keep passing.
+// must keep its result.
 
 const becameWarning = "the recorded open call is still there, and now gets the warning hung-call"
 
@@ -19,7 +19,7 @@ func onlyWarnsOfOpenCall(outcome *runner.Outcome) bool {
 }
 
 func (r *Replay) becameWarning(outcome *runner.Outcome) bool {
-	return !r.Holds && r.Property == checker.Recovery && r.Kind == checker.KindPending && onlyWarnsOfOpenCall(outcome)
+	return r.Property == checker.Recovery && r.Kind == checker.KindPending && onlyWarnsOfOpenCall(outcome)
 }
 
 // BecameWarning reports whether the run is as the script says, except that its open call only gets the warning.

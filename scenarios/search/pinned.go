@@ -123,7 +123,7 @@ func (r *Replay) compare(outcome *runner.Outcome) (bool, string) {
 		return !r.Holds, r.Violation() + " shows"
 	}
 	if r.becameWarning(outcome) {
-		return true, becameWarning
+		return !r.Holds, becameWarning
 	}
 	return r.Holds, r.Violation() + " does not show"
 }
