@@ -164,6 +164,9 @@ func (tl *Timeline) readersAlone() bool {
 // Conflicts reports whether a claim of this timeline cannot be open together with some others of its lock.
 func (tl *Timeline) Conflicts(c Claim, others []Claim) bool {
 	accessOf := func(c Claim) access { return tl.access(c.Process, c.Keys, c.Read, c.Permits) }
+	if len(others) == 1 { // the usual case needs no allocation
+		return !tl.admits(accessOf(c), []*claim{{access: accessOf(others[0])}})
+	}
 	holders := make([]*claim, len(others))
 	for i := range others {
 		holders[i] = &claim{access: accessOf(others[i])}

@@ -17,7 +17,7 @@ func (r *Run) HandOverTimes() Distribution { return r.handoffsAfter(-1) }
 type demand struct{ lock, keys string }
 
 func (r *Run) handoffsAfter(from time.Duration) Distribution {
-	grants, waits := map[int64]*Call{}, map[demand]waitLog{}
+	grants, waits := make(map[int64]*Call, len(r.Holds)), map[demand]waitLog{}
 	for i := range r.Calls {
 		c := &r.Calls[i]
 		if c.Acquires() && c.Outcome == Done {
