@@ -136,6 +136,7 @@ func (p performer) run(setup runner.Setup, t task) (*runner.Outcome, Tally) {
 	}
 	// These spare the second run the attempts that the first has discarded.
 	setup.Unrecovered, setup.Oversleep = outcome.Unrecovered, cmp.Or(outcome.Oversleep, setup.Oversleep)
+	setup.WholeFlood = setup.WholeFlood || outcome.CutShort == ""
 	setup.Rerun = runner.RerunAlways
 	if outcome.Unconfirmed {
 		setup.Rerun = runner.RerunNever

@@ -11,6 +11,8 @@ import (
 type Sighting struct {
 	Defect
 	Row *Row
+	// RanWhole says that no flood has cut its run short. The row may not have that result yet.
+	RanWhole bool
 }
 
 type lockDefect struct{ lock, name string }
@@ -31,7 +33,7 @@ func (r *underway) announce(row *rowRun, block *Tally) {
 		}
 		r.sighted[key] = true
 		now := r.progress()
-		now.Sighted = &Sighting{d, row.Row}
+		now.Sighted = &Sighting{d, row.Row, block.CutShort.Seeds == 0}
 		r.Progress(now)
 	}
 }

@@ -29,7 +29,9 @@ func (f *firstSeen) save(out string, s *campaign.Sighting) error {
 	if !d.HasHistory() {
 		return nil
 	}
-	found, err := artifact.ReproduceDefect(s.Row, s.Defect)
+	row := *s.Row
+	row.WholeFlood = row.WholeFlood || s.RanWhole
+	found, err := artifact.ReproduceDefect(&row, s.Defect)
 	if err != nil {
 		return nil // the final counterexample tries again, and says why it cannot
 	}
