@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -130,6 +131,9 @@ func (s *store) SaveRuns(ctx context.Context, rows []*campaign.Row) (map[*campai
 func (s *store) keepRun(
 	place string, row *campaign.Row, seed uint64, property checker.Property,
 ) (*summary.SavedRun, error) {
+	if slices.ContainsFunc(row.Crashes.First, func(crash campaign.Remark) bool { return crash.Seed == seed }) {
+		return nil, errors.New("its run has crashed, and so has no history") // a second run would only crash again
+	}
 	setup := rowSetup(row, seed)
 	outcome, err := runner.Finish(new(testing.T), setup)
 	if err != nil {
