@@ -25,7 +25,8 @@ var libraries = []struct {
 	{name: "redsync-3-servers", lock: picklock.Lock{New: Redsync, Servers: 3}},
 	{
 		name: "redsync-timeouts", lock: picklock.Lock{New: RedsyncTimeouts}, scenario: "swarm", seed: 100,
-		flaw: `overlap/identity/reused.* Two holders at once.* deletes c.+ cause: a client reuses`,
+		flaw: `overlap/identity/reused.* Two holders at once.* before the call returned\) ran GET job -> \S+ ` +
+			`DEL job -> 1 .* cause: a client reuses`,
 	},
 	{
 		name: "redsync-clean-up", lock: picklock.Lock{New: Redsync, CleansUp: true}, scenario: "prompt", seed: 5,
