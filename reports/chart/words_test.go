@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -65,6 +66,17 @@ func TestCaptionSeparatesTheVariedFault(t *testing.T) {
 	if got, want := totals.faultsNote(),
 		`Faults: c2 crashes at 3 s; varied from none to "c1 is paused for 2 s at 1 s".`; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}
+
+func TestCaptionOfALoopNamesNoWorkOrThinkTime(t *testing.T) {
+	totals := totalsOf([]measure.SweepRun{{
+		Clients: 3, Workload: &measure.Workload{Think: []string{"0s..2s"}},
+		Summary: &measure.Summary{Loop: &measure.Leadership{}},
+	}})
+	got, want := totals.workloadNote(), "Workload: 3 clients; delay before a loop starts 0 to 2 s; one-way latency"
+	if !strings.HasPrefix(got, want) {
+		t.Errorf("got  %s\nwant %s ...", got, want)
 	}
 }
 
