@@ -82,18 +82,24 @@ func TestFailedCallsLeaveBoundedMemory(t *testing.T) {
 	})
 }
 
+// delayCleanups makes each cleanup of the client take so long, and counts them.
+func delayCleanups(client *redis.Client, delay time.Duration) *atomic.Int64 {
+	cleanups := new(atomic.Int64)
+	client.AddHook(stepHook{step: func(cmd redis.Cmder, replied bool) {
+		if !replied && strings.Contains(cmd.String(), " "+defaultPrefix+" ") {
+			cleanups.Add(1)
+			time.Sleep(delay)
+		}
+	}})
+	return cleanups
+}
+
 // Each cleanup hangs, as it does when it waits for a connection behind thousands of others.
 func TestCleanupsInProgressAreBounded(t *testing.T) {
 	const limit = 2000
 	withLink(t, func(t *testing.T, l *link) {
 		client, down := l.client(0), new(atomic.Bool)
-		var cleanups atomic.Int64
-		client.AddHook(stepHook{step: func(cmd redis.Cmder, replied bool) {
-			if !replied && strings.Contains(cmd.String(), " "+defaultPrefix+" ") {
-				cleanups.Add(1)
-				time.Sleep(time.Second)
-			}
-		}})
+		cleanups := delayCleanups(client, time.Second)
 		client.AddHook(failingHook{down: down})
 		locks := newLocker(t, opaque{client}, WithLease(time.Second)) // it cannot see the pool, so it sends all at once
 		down.Store(true)
@@ -119,13 +125,7 @@ func TestWaitersThatSurvivedAnOutageLeaveTheQueue(t *testing.T) {
 	const waiters = 2100
 	withLink(t, func(t *testing.T, l *link) {
 		client, down := l.client(0), new(atomic.Bool)
-		var cleanups atomic.Int64
-		client.AddHook(stepHook{step: func(cmd redis.Cmder, replied bool) {
-			if !replied && strings.Contains(cmd.String(), " "+defaultPrefix+" ") {
-				cleanups.Add(1)
-				time.Sleep(100 * time.Millisecond) // so all are in progress at once
-			}
-		}})
+		cleanups := delayCleanups(client, 100*time.Millisecond) // so all are in progress at once
 		client.AddHook(failingHook{down: down})
 		_, err := newLocker(t, l.client(0)).Acquire(t.Context(), "job")
 		succeed(t, err)
