@@ -188,12 +188,15 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 	}
 	sameProgram := isThisBuild(file.Program) && r.in.Pkg == nil // the lock of a test changes without a version
 	r.writeSameness(out, file, played, setup.Transport)
+	hangsAgain := file.Holds && file.BecameWarning(played.Outcome)
 	switch {
 	case played.Shows:
 		if played.Choice.Wanted().Mechanism != file.Mechanism { // the file names a pattern that was wrong
 			file.Mechanism = ""
 		}
 		cli.WriteLine(out, "violation reproduced: ", file.Violation())
+	case hangsAgain:
+		cli.WriteLine(out, "a call stays open, although the file says that this holds: ", file.Violation())
 	case file.Holds && ofTable:
 		cli.WriteLine(out, "a CI check reports no violation of ", file.Violation())
 	case file.Holds && isExcused(played.Outcome, file.Property):
@@ -218,7 +221,7 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 		return cli.Exit(cli.ExitNotDeterministic)
 	case !played.Same && r.in.Pkg == nil && !repeats(setup, played.Hash):
 		return cli.Fail(cli.ExitNotDeterministic, "the run is nondeterministic: two replays had different traces")
-	case played.Shows:
+	case played.Shows || hangsAgain:
 		return cli.Exit(cli.ExitViolation)
 	default:
 		return nil

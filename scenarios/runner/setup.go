@@ -131,6 +131,8 @@ type Outcome struct {
 	// Skipped has the invocations of the calls of a job that returned without work and without waiting. It is nil unless
 	// the setup asks for it.
 	Skipped []int64 `json:",omitempty"`
+	// Overdue has the invocations of the open calls for which the run has waited in vain after its workload.
+	Overdue []int64 `json:",omitempty"`
 	// Busy has, for each server with a service time, the periods in which it worked.
 	Busy [][]sim.Range `json:"-"`
 	// Trail answers Setup.Route.

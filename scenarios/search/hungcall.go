@@ -13,12 +13,23 @@ import (
 
 const becameWarning = "the recorded open call is still there, and now gets the warning hung-call"
 
+// onlyWarnsOfOpenCall checks the history as 70aa7684 did, which took each overdue call for endless. The warning alone
+// does not tell, since a call that returns in time can get it too.
 func onlyWarnsOfOpenCall(outcome *runner.Outcome) bool {
 	_, warns := outcome.Warnings[scenarios.HungCall]
-	return warns && checker.Overall(outcome.Verdicts) != checker.Violated
+	if !warns || len(outcome.Overdue) == 0 || checker.Overall(outcome.Verdicts) == checker.Violated {
+		return false
+	}
+	h := *outcome.Timeline.History
+	h.Events = slices.Clone(h.Events)
+	for _, index := range outcome.Overdue {
+		h.Events[index-1].Endless = true
+	}
+	return checker.Overall(checker.NewTimeline(&h).Check(outcome.Judging)) == checker.Violated
 }
 
-func (r *Replay) becameWarning(outcome *runner.Outcome) bool {
+// BecameWarning reports whether the run has the open call of the file, which now only gets the warning.
+func (r *Replay) BecameWarning(outcome *runner.Outcome) bool {
 	return r.Property == checker.Recovery && r.Kind == checker.KindPending && onlyWarnsOfOpenCall(outcome)
 }
 

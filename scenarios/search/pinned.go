@@ -122,7 +122,7 @@ func (r *Replay) compare(outcome *runner.Outcome) (bool, string) {
 	if _, shows := outcome.Find(r.Wanted); shows {
 		return !r.Holds, r.Violation() + " shows"
 	}
-	if r.becameWarning(outcome) {
+	if r.BecameWarning(outcome) {
 		return !r.Holds, becameWarning
 	}
 	return r.Holds, r.Violation() + " does not show"
