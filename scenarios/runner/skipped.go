@@ -8,16 +8,21 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 )
 
-// Reading the clock takes simulated time. One attempt on ZooKeeper, with its cleanup, can list the queue several times.
-const longestSkipPause, mostSkipRepeats = time.Millisecond, 4
+// What a single attempt can take.
+const (
+	longestSkipPause     = time.Millisecond // reading the clock takes simulated time
+	mostRedisRepeats     = 2                // a script is sent again after NOSCRIPT
+	mostZooKeeperRepeats = 4                // the attempt and its cleanup list the queue
+)
 
 // skipRecorder tells the calls of a job that skip their work from those that wait for the lock and give up. Both return
 // without work, but the first kind neither pauses nor keeps asking. See Outcome.Skipped.
 type skipRecorder struct {
 	*requests.Traffic
 
-	calls   map[int]watchedAcquire // by process
-	skipped []int64
+	mostRepeats int
+	calls       map[int]watchedAcquire // by process
+	skipped     []int64
 }
 
 type watchedAcquire struct {
@@ -34,9 +39,12 @@ func (r *run) followSkips() {
 		clients[scenarios.Client(i)] = true
 	}
 	traffic := requests.NewTraffic(r.world.Now, func(machine string) bool { return !clients[machine] })
-	traffic.FollowsPings = r.scenario.Server == scenarios.RedisMachine // those of ZooKeeper are no part of a call
+	mostRepeats := mostZooKeeperRepeats
+	if r.scenario.Server == scenarios.RedisMachine {
+		mostRepeats, traffic.FollowsPings = mostRedisRepeats, true // the pings of ZooKeeper are no part of a call
+	}
 	r.world.AddWitness(traffic)
-	r.recorder.skips = &skipRecorder{Traffic: traffic, calls: map[int]watchedAcquire{}}
+	r.recorder.skips = &skipRecorder{Traffic: traffic, mostRepeats: mostRepeats, calls: map[int]watchedAcquire{}}
 }
 
 // event sees each event once it has its index.
@@ -57,5 +65,5 @@ func (s *skipRecorder) event(e *history.Event) {
 }
 
 func (s *skipRecorder) hasWaited(w *requests.Watch) bool {
-	return s.Idle(w) > longestSkipPause || w.MostRepeats() > mostSkipRepeats
+	return s.Idle(w) > longestSkipPause || w.MostRepeats() > s.mostRepeats
 }
