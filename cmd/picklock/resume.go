@@ -61,8 +61,8 @@ func (r *runCommand) attachJournal(
 		if c.Brief = stored.Brief; !cmd.Flags().Changed("oversleep") {
 			c.Oversleep, c.Sparing = stored.Oversleep, stored.Sparing
 		}
-		asked, followsBuild := *c, len(args) == 0 && journal.Build() != build
-		if followsBuild { // each build has its own default scenarios
+		asked, followsBuild := *c, len(args) == 0 && journal.Build() != build && hasScenariosOf(c, stored)
+		if followsBuild { // a new build can have further default scenarios
 			asked.Scenarios, asked.Only = stored.Scenarios, stored.Only
 		}
 		if err := journal.Fits(&asked, journal.Build()); err != nil {
@@ -78,6 +78,13 @@ func (r *runCommand) attachJournal(
 	}
 	fmt.Fprintf(cmd.ErrOrStderr(), "resuming after %s\n", quantity.Plural(journal.Seeds(), "seed"))
 	return stored, journal.Resume()
+}
+
+// hasScenariosOf reports whether a campaign names all the scenarios of a stored one.
+func hasScenariosOf(c, stored *campaign.Campaign) bool {
+	return !slices.ContainsFunc(stored.Scenarios, func(old *scenarios.Scenario) bool {
+		return !slices.ContainsFunc(c.Scenarios, func(s *scenarios.Scenario) bool { return s.Word() == old.Word() })
+	})
 }
 
 // stored is the campaign of --in that --resume continues if the command line names none; otherwise nil. attachJournal
