@@ -49,23 +49,20 @@ func listCovered(ctx context.Context, workingFolder string, flags, patterns []st
 	return packages
 }
 
-// coverSelection is what -coverpkg has selected, and the directory from which it counts. The go command lists the
-// packages in a file only if it tests several, so otherwise these are the flag's patterns.
+// coverSelection is what -coverpkg has selected, and the directory from which it counts. The go command lists only the
+// tested ones among those packages, and its command line is known only on Linux, so it takes both.
 func (b *Build) coverSelection(ctx context.Context) (patterns []string, workingFolder string) {
 	if testing.CoverMode() == "" {
 		return nil, ""
 	}
-	var selected struct{ ImportPaths []string }
-	err := readJSON(filepath.Join(flag.Lookup("test.gocoverdir").Value.String(), "metafiles.txt"), &selected)
-	if err == nil && len(selected.ImportPaths) > 0 {
-		return selected.ImportPaths, b.Folder
-	}
+	var tested struct{ ImportPaths []string } // the file is missing if there are none
+	_ = readJSON(filepath.Join(flag.Lookup("test.gocoverdir").Value.String(), "metafiles.txt"), &tested)
 	arguments, workingFolder := goCommandLine()
 	list := coverPatterns(append(splitGoFlags(goFlags(ctx, b.Folder)), arguments...))
 	if list == "" {
-		return nil, ""
+		return tested.ImportPaths, b.Folder
 	}
-	return strings.Split(list, ","), workingFolder
+	return append(strings.Split(list, ","), tested.ImportPaths...), workingFolder
 }
 
 // coverPatterns is the value of the last -coverpkg among the words of a go command.

@@ -225,7 +225,7 @@ func TestCoverage(t *testing.T) {
 	m.expect(map[string]string{"TaggedCounter": twoHolders})
 }
 
-// The go command writes no list of the covered packages if it tests only one.
+// The go command lists only those covered packages that it tests, and writes no list if they have no code.
 func TestCoverageFromAnotherPackage(t *testing.T) {
 	long.ForRelease(t)
 	m := newModule(t)
@@ -235,6 +235,9 @@ func TestCoverageFromAnotherPackage(t *testing.T) {
 		"package textbook", "package gate\nimport \"locks/cover\"", "&Mutex", "&textbook.Mutex",
 	).Replace(m.read("../../../examples/textbook/lock_test.go")))
 	out := m.run("go", "test", "-coverpkg=./cover/...", "./cover/gate", "-picklock.scenario=contention")
+	m.match(out, `coverage: [1-9][\d.]+% of statements`)
+	m.write("cover/gate/unused.go", "package gate\n\nfunc unused() int { return 1 }\n")
+	out = m.run("go", "test", "-coverpkg=./cover/...", "./cover/gate", "-picklock.scenario=contention")
 	m.match(out, `coverage: [1-9][\d.]+% of statements`)
 }
 
