@@ -196,7 +196,7 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 		}
 		cli.WriteLine(out, "violation reproduced: ", file.Violation())
 	case hangsAgain:
-		cli.WriteLine(out, "a call stays open, although the file says that this holds: ", file.Violation())
+		cli.WriteLine(out, "a call returns late or never, although the file says that this holds: ", file.Violation())
 	case file.Holds && ofTable:
 		cli.WriteLine(out, "a CI check reports no violation of ", file.Violation())
 	case file.Holds && isExcused(played.Outcome, file.Property):

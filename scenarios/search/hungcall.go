@@ -13,29 +13,35 @@ import (
 
 const becameWarning = "the recorded open call is still there, and now gets the warning hung-call"
 
-// onlyWarnsOfOpenCall checks the history as 70aa7684 did, which took each overdue call for endless. The warning alone
-// does not tell, since a call that returns in time can get it too.
-func onlyWarnsOfOpenCall(outcome *runner.Outcome) bool {
-	_, warns := outcome.Warnings[scenarios.HungCall]
-	if !warns || len(outcome.Overdue) == 0 || checker.Overall(outcome.Verdicts) == checker.Violated {
-		return false
+// asFormerlyChecked returns the outcome with the verdicts of 70aa7684, which took each overdue call for endless. It is
+// nil if no such call has the warning. The warning alone does not tell, since a call that returns in time can get it.
+func asFormerlyChecked(outcome *runner.Outcome) *runner.Outcome {
+	if _, warns := outcome.Warnings[scenarios.HungCall]; !warns || len(outcome.Overdue) == 0 {
+		return nil
 	}
 	h := *outcome.Timeline.History
 	h.Events = slices.Clone(h.Events)
 	for _, index := range outcome.Overdue {
 		h.Events[index-1].Endless = true
 	}
-	return checker.Overall(checker.NewTimeline(&h).Check(outcome.Judging)) == checker.Violated
+	former := *outcome
+	former.Verdicts = checker.NewTimeline(&h).Check(outcome.Judging)
+	return &former
 }
 
-// BecameWarning reports whether the run has the open call of the file, which now only gets the warning.
+// BecameWarning reports whether the file's violation is an open call of the run that now only gets the warning.
 func (r *Replay) BecameWarning(outcome *runner.Outcome) bool {
-	return r.Property == checker.Recovery && r.Kind == checker.KindPending && onlyWarnsOfOpenCall(outcome)
+	former := asFormerlyChecked(outcome)
+	if former == nil {
+		return false
+	}
+	_, showed := former.Find(r.Wanted)
+	_, shows := outcome.Find(r.Wanted)
+	return showed && !shows
 }
 
 // BecameWarning reports whether the run is as the script says, except that its open call only gets the warning.
 func (s *Script) BecameWarning(outcome *runner.Outcome) bool {
-	want, got := expectationOf(s.Expected), expectationOf(Events(outcome))
-	return slices.Equal(want.violations, []string{string(checker.Recovery) + " " + checker.KindPending}) &&
-		onlyWarnsOfOpenCall(outcome) && slices.Equal(append(want.events, nothingViolated), got.events)
+	former := asFormerlyChecked(outcome)
+	return former != nil && s.Matches(Events(former)) && !s.Matches(Events(outcome))
 }
