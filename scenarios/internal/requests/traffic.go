@@ -53,6 +53,20 @@ type exchange struct {
 // target is a server, a command and its first argument, such as a key or a script.
 type target [3]string
 
+// targetOf takes the first request of a pipeline that has an argument.
+func targetOf(m *sim.Message) target {
+	requests := [][]string{m.Args}
+	if len(m.Args) == 0 {
+		requests = m.Requests()
+	}
+	for _, args := range requests {
+		if len(args) > 1 {
+			return target{m.Server().Name(), args[0], args[1]}
+		}
+	}
+	return target{}
+}
+
 // NewTraffic follows the requests to the machines for which isServer is true.
 func NewTraffic(now func() time.Duration, isServer func(machine string) bool) *Traffic {
 	return &Traffic{
@@ -129,9 +143,7 @@ func (t *Traffic) sent(m *sim.Message) {
 	if len(m.Args) > 1 && (x.command == "EVAL" || x.command == "EVALSHA") {
 		x.command = m.Args[1]
 	}
-	if len(m.Args) > 1 {
-		x.target = target{m.Server().Name(), m.Args[0], m.Args[1]}
-	}
+	x.target = targetOf(m)
 	if dial && t.EarlyTimeout != nil {
 		t.conns[m.Client().Name()] = append(t.conns[m.Client().Name()], m.Conn())
 	}
