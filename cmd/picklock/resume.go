@@ -17,6 +17,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/reports/index"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -61,7 +62,8 @@ func (r *runCommand) attachJournal(
 		if c.Brief = stored.Brief; !cmd.Flags().Changed("oversleep") {
 			c.Oversleep, c.Sparing = stored.Oversleep, stored.Sparing
 		}
-		asked, followsBuild := *c, len(args) == 0 && journal.Build() != build && hasScenariosOf(c, stored)
+		asked := *c
+		followsBuild := len(args) == 0 && journal.Build() != build && wereDefaults(stored.Scenarios, c.Scenarios)
 		if followsBuild { // a new build can have further default scenarios
 			asked.Scenarios, asked.Only = stored.Scenarios, stored.Only
 		}
@@ -80,10 +82,14 @@ func (r *runCommand) attachJournal(
 	return stored, journal.Resume()
 }
 
-// hasScenariosOf reports whether a campaign names all the scenarios of a stored one.
-func hasScenariosOf(c, stored *campaign.Campaign) bool {
-	return !slices.ContainsFunc(stored.Scenarios, func(old *scenarios.Scenario) bool {
-		return !slices.ContainsFunc(c.Scenarios, func(s *scenarios.Scenario) bool { return s.Word() == old.Word() })
+// wereDefaults reports whether the stored scenarios are the default ones, less those that later releases have added.
+func wereDefaults(stored, defaults []*scenarios.Scenario) bool {
+	suites := accepted.Suites()
+	has := suites[len(suites)-1]
+	return slices.ContainsFunc(suites, func(had func(string) bool) bool {
+		isLater := func(s *scenarios.Scenario) bool { return has(s.Word()) && !had(s.Word()) }
+		former := slices.DeleteFunc(slices.Clone(defaults), isLater)
+		return slices.EqualFunc(stored, former, func(a, b *scenarios.Scenario) bool { return a.Word() == b.Word() })
 	})
 }
 
