@@ -61,6 +61,8 @@ type Workload struct {
 	Timeouts []string `json:"timeouts,omitempty"`
 	// Writes says that holders also write to the protected resource.
 	Writes bool `json:"writes,omitzero"`
+	// Loop says that the clients are leader loops. They have no Work, and Think is the delay before they start.
+	Loop bool `json:"loop,omitzero"`
 	// Options has the lock's options that were set, and the defaults of those that are durations.
 	Options map[string]string `json:"options,omitempty"`
 	// Faults describes the faults of the scenario.

@@ -53,7 +53,7 @@ var settings = []struct {
 }{
 	{"clients", "", func(c *sweepCell) string { return quantity.Plural(c.Clients, "client") }},
 	{"work", "work per critical section", func(c *sweepCell) string {
-		if c.Workload == nil || c.Loop { // a loop's duties are its own
+		if c.Workload == nil || c.Workload.Loop {
 			return ""
 		} else if c.Workload.Writes {
 			return durations(c.Workload.Work) + " plus writes to the resource"
@@ -61,13 +61,13 @@ var settings = []struct {
 		return durations(c.Workload.Work)
 	}},
 	{"think", "think time", func(c *sweepCell) string {
-		if c.Workload == nil || c.Loop {
+		if c.Workload == nil || c.Workload.Loop {
 			return ""
 		}
 		return durations(c.Workload.Think)
 	}},
 	{"think", "delay before a loop starts", func(c *sweepCell) string {
-		if c.Workload == nil || !c.Loop {
+		if c.Workload == nil || !c.Workload.Loop {
 			return ""
 		}
 		return durations(c.Workload.Think)

@@ -70,11 +70,8 @@ func TestCaptionSeparatesTheVariedFault(t *testing.T) {
 }
 
 func TestCaptionOfALoopNamesNoWorkOrThinkTime(t *testing.T) {
-	totals := totalsOf([]measure.SweepRun{{
-		Clients: 3, Workload: &measure.Workload{Think: []string{"0s..2s"}},
-		Summary: &measure.Summary{Loop: &measure.Leadership{}},
-	}})
-	got, want := totals.workloadNote(), "Workload: 3 clients; delay before a loop starts 0 to 2 s; one-way latency"
+	points := []measure.SweepRun{{Clients: 3, Workload: &measure.Workload{Loop: true, Think: []string{"0s..2s"}}}}
+	got, want := Conditions(points), "Workload: 3 clients; delay before a loop starts 0 to 2 s; one-way latency"
 	if !strings.HasPrefix(got, want) {
 		t.Errorf("got  %s\nwant %s ...", got, want)
 	}

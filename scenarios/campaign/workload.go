@@ -16,7 +16,7 @@ import (
 
 // workloadOf sums up what the clients of a scenario do with a lock.
 func workloadOf(s *scenarios.Scenario, lock impl.Entry) *measure.Workload {
-	w := &measure.Workload{}
+	w := &measure.Workload{Loop: lock.Guarantees.IsLoop()}
 	note := func(to *[]string, step scenarios.Step) {
 		text := quantity.Literal(step.For.Min)
 		if step.For.Max != step.For.Min {
