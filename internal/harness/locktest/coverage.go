@@ -11,25 +11,28 @@ import (
 )
 
 // coverFlags instrument the same packages as in the running binary. Only then does it merge the workers' counters.
-func coverFlags(covered []string) []string {
+func coverFlags(patterns []string) []string {
 	if testing.CoverMode() == "" {
 		return nil
 	}
 	flags := []string{"-covermode=" + testing.CoverMode()}
-	if covered != nil {
-		flags = append(flags, "-coverpkg="+strings.Join(covered, ","))
+	if patterns != nil {
+		flags = append(flags, "-coverpkg="+strings.Join(patterns, ","))
 	}
 	return flags
 }
 
-// coveredPackages are those that -coverpkg has selected. It is nil without that flag, and if the selection has a part
-// of the standard library, since the cover tool cannot read the files that the instrumented build adds to that.
-func (b *Build) coveredPackages(ctx context.Context) []string {
-	patterns, workingFolder := b.coverSelection(ctx)
-	if patterns == nil {
-		return nil
+// covered is what -coverpkg has selected, as patterns for the package's directory and as their packages. A list of
+// those could be too long for a command line. Both are nil without that flag, and if the selection has a part of the
+// standard library, since the cover tool cannot read the files that the instrumented build adds to that.
+func (b *Build) covered(ctx context.Context) (patterns, packages []string) {
+	if patterns = b.coverSelection(ctx); patterns != nil {
+		packages = listCovered(ctx, b.Folder, b.plainFlags(), patterns)
 	}
-	return listCovered(ctx, workingFolder, b.plainFlags(), patterns)
+	if packages == nil {
+		return nil, nil
+	}
+	return patterns, packages
 }
 
 func listCovered(ctx context.Context, workingFolder string, flags, patterns []string) []string {
@@ -49,20 +52,35 @@ func listCovered(ctx context.Context, workingFolder string, flags, patterns []st
 	return packages
 }
 
-// coverSelection is what -coverpkg has selected, and the directory from which it counts. The go command lists only the
-// tested ones among those packages, and its command line is known only on Linux, so it takes both.
-func (b *Build) coverSelection(ctx context.Context) (patterns []string, workingFolder string) {
+// coverSelection reads -coverpkg from the go command's line. Where that is unknown, it adds the command's list of
+// covered packages, which has only the tested ones.
+func (b *Build) coverSelection(ctx context.Context) (patterns []string) {
 	if testing.CoverMode() == "" {
-		return nil, ""
+		return nil
 	}
-	var tested struct{ ImportPaths []string } // the file is missing if there are none
-	_ = readJSON(filepath.Join(flag.Lookup("test.gocoverdir").Value.String(), "metafiles.txt"), &tested)
 	arguments, workingFolder := goCommandLine()
 	list := coverPatterns(append(splitGoFlags(goFlags(ctx, b.Folder)), arguments...))
-	if list == "" {
-		return tested.ImportPaths, b.Folder
+	for pattern := range strings.SplitSeq(list, ",") {
+		if pattern != "" {
+			patterns = append(patterns, movePattern(pattern, workingFolder, b.Folder))
+		}
 	}
-	return append(strings.Split(list, ","), tested.ImportPaths...), workingFolder
+	var tested struct{ ImportPaths []string }
+	if arguments == nil { // the file is missing if it would be empty
+		_ = readJSON(filepath.Join(flag.Lookup("test.gocoverdir").Value.String(), "metafiles.txt"), &tested)
+	}
+	return append(patterns, tested.ImportPaths...)
+}
+
+// movePattern makes a relative pattern select the same packages from another directory.
+func movePattern(pattern, from, to string) string {
+	first, _, _ := strings.Cut(filepath.ToSlash(pattern), "/")
+	isRelative := first == "." || first == ".."
+	back, err := filepath.Rel(to, from)
+	if err != nil || !isRelative {
+		return pattern
+	}
+	return "./" + filepath.ToSlash(filepath.Join(back, pattern))
 }
 
 // coverPatterns is the value of the last -coverpkg among the words of a go command.

@@ -14,3 +14,14 @@ func TestTheStandardLibraryIsNotCovered(t *testing.T) {
 		t.Errorf("with a standard package, got %q", got)
 	}
 }
+
+func TestPatternsMoveToThePackagesDirectory(t *testing.T) {
+	for pattern, want := range map[string]string{
+		"./...": "./../../...", "./app/locks/...": "./../../app/locks/...", ".": "./../..",
+		"example.com/app/...": "example.com/app/...",
+	} {
+		if got := movePattern(pattern, "/module", "/module/app/locks"); got != want {
+			t.Errorf("%s: got %s, want %s", pattern, got, want)
+		}
+	}
+}

@@ -51,8 +51,8 @@ func BuildSelf(ctx context.Context, temporary func() string) (*Self, error) {
 	}
 	var messages strings.Builder
 	covering := build
-	covered := build.coveredPackages(ctx)
-	covering.Flags = slices.Concat(build.Flags, coverFlags(covered))
+	patterns, covered := build.covered(ctx)
+	covering.Flags = slices.Concat(build.Flags, coverFlags(patterns))
 	if testing.CoverMode() != "" && build.Rewrites(ctx, covered) {
 		covering.Verbatim, self.Covering = true, filepath.Join(folder, "picklock-coverage.exe")
 		_, err = covering.Compile(ctx, self.Covering, &messages)

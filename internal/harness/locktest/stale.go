@@ -36,8 +36,9 @@ func (b Build) checkSources(ctx context.Context, executable, scratch string) err
 	flags, env := recordedSettings()
 	inherited := slices.DeleteFunc(slices.Clone(b.Flags), func(flag string) bool { return flag == smallBinary })
 	inherited = append(inherited, "-overlay="+b.overlayFile)
+	patterns, _ := b.covered(ctx)
 	command := exec.Command("go", slices.Concat([]string{"test", "-c", "-vet=off", "-o", again}, flags, inherited,
-		coverFlags(b.coveredPackages(ctx)))...)
+		coverFlags(patterns))...)
 	command.Dir, command.Env = b.Folder, append(os.Environ(), env...)
 	err = run(ctx, command, io.Discard)
 	if ctx.Err() != nil {
