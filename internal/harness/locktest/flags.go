@@ -40,13 +40,20 @@ func goCommandLine() (arguments []string, folder string) {
 	if err != nil || filepath.Base(arguments[0]) != "go" {
 		return nil, StartFolder
 	}
-	// /proc resolves symbolic links, but the go command compares an overlay's paths with unresolved ones.
-	for above := StartFolder; above != filepath.Dir(above); above = filepath.Dir(above) {
-		if resolved, _ := filepath.EvalSymlinks(above); resolved == folder {
-			return arguments, above
+	return arguments, unresolve(folder, StartFolder)
+}
+
+// unresolve writes a resolved path with the symbolic links of another one. /proc resolves links, but the go command
+// compares patterns and an overlay's paths with unresolved ones.
+func unresolve(path, linked string) string {
+	for above := linked; above != filepath.Dir(above); above = filepath.Dir(above) {
+		resolved, _ := filepath.EvalSymlinks(above)
+		rest, err := filepath.Rel(resolved, path)
+		if err == nil && filepath.IsLocal(rest) {
+			return filepath.Join(above, rest)
 		}
 	}
-	return arguments, folder
+	return path
 }
 
 // inherit takes the flags that decide which code is tested but that a binary does not record. The user has given them
