@@ -39,6 +39,7 @@ func (r *run) followSkips() {
 		clients[scenarios.Client(i)] = true
 	}
 	traffic := requests.NewTraffic(r.world.Now, func(machine string) bool { return !clients[machine] })
+	traffic.CountsRepeats = true
 	mostRepeats := mostZooKeeperRepeats
 	if r.scenario.Server == scenarios.RedisMachine {
 		mostRepeats, traffic.FollowsPings = mostRedisRepeats, true // the pings of ZooKeeper are no part of a call

@@ -2,6 +2,7 @@ package requests
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -14,6 +15,8 @@ type Traffic struct {
 	NamesServers bool
 	// FollowsPings takes a PING for a request like any other.
 	FollowsPings bool
+	// CountsRepeats keeps what Watch.MostRepeats needs. It costs time for each request.
+	CountsRepeats bool
 	// RoundTrip is the longest that a request takes without a fault.
 	RoundTrip time.Duration
 	// IsLock, if set, knows the lock keys. Only a request for one of them then makes up for one that failed.
@@ -43,8 +46,8 @@ type exchange struct {
 	history.Attempt
 
 	command string // with its script, if it runs one
-	target  target // empty for a request without arguments
-	aside   bool   // it names no lock key
+	targets []target
+	aside   bool // it names no lock key
 	arrived bool
 	blocked bool   // the server has made it wait
 	reply   uint64 // the number of the message that answers it; 0 = none yet
@@ -53,18 +56,18 @@ type exchange struct {
 // target is a server, a command and its first argument, such as a key or a script.
 type target [3]string
 
-// targetOf takes the first request of a pipeline that has an argument.
-func targetOf(m *sim.Message) target {
-	requests := [][]string{m.Args}
-	if len(m.Args) == 0 {
-		requests = m.Requests()
-	}
-	for _, args := range requests {
-		if len(args) > 1 {
-			return target{m.Server().Name(), args[0], args[1]}
+// connectionCommands are sent on each new connection, so their number says nothing about attempts.
+var connectionCommands = []string{"HELLO", "AUTH", "CLIENT", "SELECT"}
+
+// targetsOf has each target of a request or a pipeline once.
+func targetsOf(m *sim.Message) (targets []target) {
+	for _, args := range m.Requests() {
+		if len(args) > 1 && !slices.Contains(connectionCommands, strings.ToUpper(args[0])) {
+			targets = append(targets, target{m.Server().Name(), args[0], args[1]})
 		}
 	}
-	return target{}
+	slices.SortFunc(targets, func(a, b target) int { return slices.Compare(a[:], b[:]) })
+	return slices.Compact(targets)
 }
 
 // NewTraffic follows the requests to the machines for which isServer is true.
@@ -143,7 +146,9 @@ func (t *Traffic) sent(m *sim.Message) {
 	if len(m.Args) > 1 && (x.command == "EVAL" || x.command == "EVALSHA") {
 		x.command = m.Args[1]
 	}
-	x.target = targetOf(m)
+	if t.CountsRepeats {
+		x.targets = targetsOf(m)
+	}
 	if dial && t.EarlyTimeout != nil {
 		t.conns[m.Client().Name()] = append(t.conns[m.Client().Name()], m.Conn())
 	}
@@ -257,9 +262,9 @@ func (t *Traffic) Idle(w *Watch) (idle time.Duration) {
 func (w *Watch) MostRepeats() (most int) {
 	sent := map[target]int{}
 	for _, x := range w.exchanges {
-		if x.target != (target{}) {
-			sent[x.target]++
-			most = max(most, sent[x.target])
+		for _, to := range x.targets {
+			sent[to]++
+			most = max(most, sent[to])
 		}
 	}
 	return most
