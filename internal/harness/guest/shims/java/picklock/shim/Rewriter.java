@@ -110,11 +110,11 @@ final class Rewriter {
         return new Reference("picklock/shim/" + name, method, descriptor);
     }
 
-    /** An idle event loop of Netty wakes up once a day, not each second. */
+    /** An idle event loop of Netty has no timer. It would wake up each second, and a long timer looks like a sleep. */
     private void slowIdleLoops() {
         for (Instruction read : code.instructions()) {
             if (read.opcode() == Op.GETSTATIC && read.reference().name().equals("SCHEDULE_PURGE_INTERVAL")) {
-                code.replace(read, code.patch().push(86_400_000_000_000L));
+                code.replace(read, code.patch().push(2 * Scheduler.MAX_TIMEOUT));
             }
         }
     }

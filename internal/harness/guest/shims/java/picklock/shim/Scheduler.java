@@ -13,7 +13,7 @@ import jdk.internal.misc.Unsafe;
  */
 public final class Scheduler {
     static final long NEVER = Long.MAX_VALUE;
-    private static final long MAX_TIMEOUT = 1_000_000L * 1_000_000_000; // nanoseconds; anything longer is for ever
+    static final long MAX_TIMEOUT = 1_000_000L * 1_000_000_000; // nanoseconds; anything longer is for ever
     private static final int MAX_KILLS = 1000;
     private static final Unsafe UNSAFE = Unsafe.getUnsafe();
     private static final long INTERRUPTED = UNSAFE.objectFieldOffset(Thread.class, "interrupted");
