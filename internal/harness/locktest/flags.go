@@ -40,20 +40,23 @@ func goCommandLine() (arguments []string, folder string) {
 	if err != nil || filepath.Base(arguments[0]) != "go" {
 		return nil, StartFolder
 	}
-	return arguments, unresolve(folder, StartFolder)
+	environment, _ := os.ReadFile(parent + "environ")
+	return arguments, workingDirectory(folder, strings.Split(string(environment), "\x00"))
 }
 
-// unresolve writes a resolved path with the symbolic links of another one. /proc resolves links, but the go command
-// compares patterns and an overlay's paths with unresolved ones.
-func unresolve(path, linked string) string {
-	for above := linked; above != filepath.Dir(above); above = filepath.Dir(above) {
-		resolved, _ := filepath.EvalSymlinks(above)
-		rest, err := filepath.Rel(resolved, path)
-		if err == nil && filepath.IsLocal(rest) {
-			return filepath.Join(above, rest)
+// workingDirectory is what os.Getwd returns in a process with that resolved directory and environment. The go command
+// compares patterns and an overlay's paths with this, which keeps the symbolic links of PWD.
+func workingDirectory(resolved string, environment []string) string {
+	for _, variable := range environment {
+		named, isPWD := strings.CutPrefix(variable, "PWD=")
+		if !isPWD || !filepath.IsAbs(named) {
+			continue
+		}
+		if target, _ := filepath.EvalSymlinks(named); target == resolved {
+			return named
 		}
 	}
-	return path
+	return resolved
 }
 
 // inherit takes the flags that decide which code is tested but that a binary does not record. The user has given them

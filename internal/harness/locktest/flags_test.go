@@ -23,23 +23,23 @@ func TestQuotedGoFlags(t *testing.T) {
 	}
 }
 
-func TestTheWorkingDirectoryKeepsTheLinksOfThePackage(t *testing.T) {
+func TestTheWorkingDirectoryKeepsTheLinksOfPWD(t *testing.T) {
 	root, err := filepath.EvalSymlinks(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err = os.MkdirAll(filepath.Join(root, "real", "lock"), 0o777); err != nil {
+	resolved, link := filepath.Join(root, "real"), filepath.Join(root, "link")
+	if err = os.Mkdir(resolved, 0o777); err != nil {
 		t.Fatal(err)
 	}
-	if err = os.Symlink("real", filepath.Join(root, "link")); err != nil {
+	if err = os.Symlink("real", link); err != nil {
 		t.Skip(err)
 	}
-	for resolved, want := range map[string]string{
-		"real": "link", "real/lock": "link/lock", "real/app": "link/app", "other": "other",
+	for variable, want := range map[string]string{
+		"PWD=" + link: link, "PWD=" + resolved: resolved, "PWD=" + root: resolved, "OLDPWD=" + link: resolved,
 	} {
-		got := unresolve(filepath.Join(root, resolved), filepath.Join(root, "link", "lock"))
-		if got != filepath.Join(root, want) {
-			t.Errorf("%s: got %s, want %s", resolved, got, want)
+		if got := workingDirectory(resolved, []string{"HOME=/", variable}); got != want {
+			t.Errorf("%s: got %s, want %s", variable, got, want)
 		}
 	}
 }

@@ -241,6 +241,18 @@ func TestCoverageFromAnotherPackage(t *testing.T) {
 	m.match(out, `coverage: [1-9][\d.]+% of statements`)
 }
 
+func TestUsersOverlayWithALinkToAParent(t *testing.T) {
+	long.ForRelease(t)
+	m := newModule(t)
+	m.write("ci/mutant.txt", strings.Replace(m.read("testdata/locks/lock.go"), "won ||", "won || true ||", 1))
+	m.write("ci/overlay.json", `{"Replace": {"src/lock.go": "mutant.txt"}}`)
+	m.folder = filepath.Join(m.folder, "ci")
+	m.check(os.Symlink("..", filepath.Join(m.folder, "src")))
+	m.env = []string{"GOWORK=" + filepath.Join(m.folder, "go.work")}
+	m.run("go", "work", "init", "./src")
+	m.expect(map[string]string{"Correct": twoHolders}, "-overlay=overlay.json", "./src")
+}
+
 func TestUsersOverlay(t *testing.T) {
 	long.ForRelease(t)
 	m := newModule(t)
