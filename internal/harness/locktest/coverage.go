@@ -3,6 +3,7 @@ package locktest
 import (
 	"context"
 	"flag"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -33,6 +34,32 @@ func (b *Build) covered(ctx context.Context) (patterns, packages []string) {
 		return nil, nil
 	}
 	return patterns, packages
+}
+
+// forWorker returns the same selection for the instrumented build. That reaches the standard library through a link in
+// the user's cache, and a relative pattern selects by directory, so one above the cache is replaced by import paths.
+func (b *Build) forWorker(ctx context.Context, patterns, packages []string) []string {
+	cache, _ := os.UserCacheDir() // the build reports that there is none
+	if !slices.ContainsFunc(patterns, func(pattern string) bool { return reaches(pattern, b.Folder, cache) }) {
+		return patterns
+	}
+	list := exec.CommandContext(ctx, "go", slices.Concat([]string{"list", "-e", "-test", "-deps"}, b.plainFlags())...)
+	list.Dir = b.Folder
+	out, _ := list.Output()
+	linked := strings.Fields(string(out)) // all packages could be too many for a command line
+	return slices.DeleteFunc(slices.Clone(packages), func(path string) bool { return !slices.Contains(linked, path) })
+}
+
+// reaches reports whether a pattern that is relative to a directory can select packages in another one.
+func reaches(pattern, from, directory string) bool {
+	base, _, hasWildcard := strings.Cut(pattern, "...")
+	rest, err := filepath.Rel(filepath.Join(from, filepath.Dir(base)), directory)
+	return hasWildcard && isRelative(pattern) && err == nil && filepath.IsLocal(rest)
+}
+
+func isRelative(pattern string) bool {
+	first, _, _ := strings.Cut(filepath.ToSlash(pattern), "/")
+	return first == "." || first == ".."
 }
 
 func listCovered(ctx context.Context, workingFolder string, flags, patterns []string) []string {
@@ -74,10 +101,8 @@ func (b *Build) coverSelection(ctx context.Context) (patterns []string) {
 
 // movePattern makes a relative pattern select the same packages from another directory.
 func movePattern(pattern, from, to string) string {
-	first, _, _ := strings.Cut(filepath.ToSlash(pattern), "/")
-	isRelative := first == "." || first == ".."
 	back, err := filepath.Rel(to, from)
-	if err != nil || !isRelative {
+	if err != nil || !isRelative(pattern) {
 		return pattern
 	}
 	return "./" + filepath.ToSlash(filepath.Join(back, pattern))

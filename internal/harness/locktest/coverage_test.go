@@ -25,3 +25,13 @@ func TestPatternsMoveToThePackagesDirectory(t *testing.T) {
 		}
 	}
 }
+
+func TestWhichPatternsReachADirectory(t *testing.T) {
+	for pattern, want := range map[string]bool{
+		"./../...": true, "../...": true, "./...": false, "./..": false, "./../other/...": false, "example.com/...": false,
+	} {
+		if got := reaches(pattern, "/module/locks", "/module/.cache"); got != want {
+			t.Errorf("%s: got %t, want %t", pattern, got, want)
+		}
+	}
+}

@@ -241,6 +241,17 @@ func TestCoverageFromAnotherPackage(t *testing.T) {
 	m.match(out, `coverage: [1-9][\d.]+% of statements`)
 }
 
+// Some CI systems keep caches only inside the checkout.
+func TestCoverageWithTheCacheInTheModule(t *testing.T) {
+	long.ForRelease(t)
+	m := newModule(t)
+	m.env = []string{
+		"GOCACHE=" + strings.TrimSpace(m.run("go", "env", "GOCACHE")), "XDG_CACHE_HOME=" + filepath.Join(m.folder, ".cache"),
+	}
+	m.expect(map[string]string{"Correct": passes}, "-short", "-coverprofile=profile", "-coverpkg=./...")
+	m.match(m.run("go", "tool", "cover", "-func=profile"), `pause\s+100.0%`)
+}
+
 func TestUsersOverlayWithALinkToAParent(t *testing.T) {
 	long.ForRelease(t)
 	m := newModule(t)
