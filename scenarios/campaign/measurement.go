@@ -68,8 +68,7 @@ func workloadOnly(outcome *runner.Outcome) *checker.Timeline {
 	return checker.NewTimeline(&h)
 }
 
-// summarise measures a run. The requests of ZooKeeper are in its history, those of Redis only as far as they matter
-// there.
+// summarise measures a run. Only the history of a lock on ZooKeeper has all requests.
 func summarise(s *scenarios.Scenario, outcome *runner.Outcome) (*measure.Summary, error) {
 	run, err := measure.OfClaims(workloadOnly(outcome)) // they are the whole holds, except in the view of a gate
 	if err != nil {

@@ -54,6 +54,9 @@ func (r *run) limitZooKeeper(options *zookeeper.Options) {
 // measureLoad tells the outcome how busy the servers were.
 func (r *run) measureLoad(outcome *Outcome) {
 	outcome.Requests, outcome.WakeUps = r.recorder.requests, r.recorder.wakeUps
+	if r.recorder.nodeRequests != nil {
+		outcome.Requests = r.recorder.nodeRequests
+	}
 	if r.recorder.skips != nil {
 		outcome.Skipped = r.recorder.skips.skipped
 	}

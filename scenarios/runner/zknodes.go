@@ -57,6 +57,22 @@ func (w *nodeWatcher) executed(e zookeeper.Executed, by *client) {
 	r.recorder.add(event)
 }
 
+// count notes a client's request for the measures of load. The history lacks the reads and the refused requests.
+func (w *nodeWatcher) count(e zookeeper.Executed, by *client) {
+	r, now := w.run.recorder, w.run.world.Now()
+	if now < 0 || r.closed {
+		return
+	}
+	if op := e.Op.String(); by != nil && op != "ping" && op != "connect" && op != "expire" {
+		r.nodeRequests = append(r.nodeRequests, now)
+	}
+	for _, fired := range e.Fired {
+		if w.queue.owners[fired.Conn] != nil {
+			r.wakeUps = append(r.wakeUps, now)
+		}
+	}
+}
+
 // isAboveLock reports whether a node is a directory of lock nodes.
 func (w *nodeWatcher) isAboveLock(node string) bool {
 	prefix := strings.TrimSuffix(node, "/") + "/"

@@ -55,6 +55,7 @@ func (q *queue) executed(machine *zookeeper.Machine, e zookeeper.Executed) {
 	ofKey := !q.mutex && strings.HasPrefix(e.Path, q.lock+keySeparator)
 	if q.application != nil {
 		q.application.executed(e, cmp.Or(owner, q.sessions[e.Session]))
+		q.application.count(e, owner)
 		q.fired(e)
 	} else if e.Path == q.lock || strings.HasPrefix(e.Path, q.lock+"/") || ofKey || ends || len(e.Fired) > 0 {
 		q.request(e, op, owner)
