@@ -73,7 +73,7 @@ func (b *Build) inherit(words []string, workingFolder, scratch string) error {
 		case "-mod", "-ldflags", "-asmflags", "-toolexec":
 			b.Flags = append(b.Flags, name+"="+value)
 		case "-modfile":
-			b.Flags = append(b.Flags, name+"="+absolute(b.baseOf(value, workingFolder), value))
+			b.Flags = append(b.Flags, name+"="+opened(b.baseOf(value, workingFolder), value))
 		case "-overlay":
 			overlayFile = value
 		}
@@ -87,7 +87,7 @@ func (b *Build) inherit(words []string, workingFolder, scratch string) error {
 // baseOf is the folder to which a flag's path is relative: the working folder, or the package's if only that has it.
 func (b *Build) baseOf(path, workingFolder string) string {
 	for _, folder := range []string{workingFolder, b.Folder} {
-		if _, err := os.Stat(absolute(folder, path)); err == nil {
+		if _, err := os.Stat(opened(folder, path)); err == nil {
 			return folder
 		}
 	}
@@ -101,10 +101,18 @@ func absolute(folder, path string) string {
 	return filepath.Join(folder, path)
 }
 
+// opened is the file that a process in a directory opens by a path. The system takes ".." after resolving links.
+func opened(folder, path string) string {
+	if resolved, err := filepath.EvalSymlinks(folder); err == nil {
+		folder = resolved
+	}
+	return absolute(folder, path)
+}
+
 // readOverlay reads the user's overlay, and writes it to scratch with absolute paths.
 func (b *Build) readOverlay(folder, file, scratch string) error {
 	var list struct{ Replace map[string]string }
-	err := readJSON(absolute(folder, file), &list)
+	err := readJSON(opened(folder, file), &list)
 	if err != nil {
 		return fmt.Errorf("-overlay=%s: %w", file, err)
 	}

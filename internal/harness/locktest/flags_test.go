@@ -43,3 +43,25 @@ func TestTheWorkingDirectoryKeepsTheLinksOfPWD(t *testing.T) {
 		}
 	}
 }
+
+func TestAFlagsFileIsFoundAboveTheTargetOfALink(t *testing.T) {
+	root, err := filepath.EvalSymlinks(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	target, link := filepath.Join(root, "real", "module"), filepath.Join(root, "link")
+	if err = os.MkdirAll(target, 0o777); err != nil {
+		t.Fatal(err)
+	}
+	if err = os.Symlink(target, link); err != nil {
+		t.Skip(err)
+	}
+	if err = os.WriteFile(filepath.Join(root, "real", "overlay.json"), []byte("{}"), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	b := Build{Folder: link}
+	err = b.inherit([]string{"-modfile=../ci.mod", "-overlay=../overlay.json"}, link, t.TempDir())
+	if want := []string{"-modfile=" + filepath.Join(root, "real", "ci.mod")}; err != nil || !slices.Equal(b.Flags, want) {
+		t.Errorf("got %q, %v; want %q", b.Flags, err, want)
+	}
+}
