@@ -38,23 +38,39 @@ func (b *Build) covered(ctx context.Context) (patterns, packages []string) {
 
 // forWorker returns the same selection for the instrumented build. That reaches the standard library through a link in
 // the user's cache, and a relative pattern selects by directory, so one above the cache is replaced by import paths.
-func (b *Build) forWorker(ctx context.Context, patterns, packages []string) []string {
+func (b *Build) forWorker(ctx context.Context, patterns []string) (selection []string) {
 	cache, _ := os.UserCacheDir() // the build reports that there is none
-	if !slices.ContainsFunc(patterns, func(pattern string) bool { return reaches(pattern, b.Folder, cache) }) {
-		return patterns
+	for _, pattern := range patterns {
+		tree, isTree := strings.CutSuffix(pattern, "/...")
+		if tree = filepath.Join(b.Folder, tree); isTree && isRelative(pattern) && isInTree(cache, tree) {
+			selection = append(selection, b.linkedInTree(ctx, tree)...)
+		} else {
+			selection = append(selection, pattern)
+		}
 	}
-	list := exec.CommandContext(ctx, "go", slices.Concat([]string{"list", "-e", "-test", "-deps"}, b.plainFlags())...)
-	list.Dir = b.Folder
-	out, _ := list.Output()
-	linked := strings.Fields(string(out)) // all packages could be too many for a command line
-	return slices.DeleteFunc(slices.Clone(packages), func(path string) bool { return !slices.Contains(linked, path) })
+	return selection
 }
 
-// reaches reports whether a pattern that is relative to a directory can select packages in another one.
-func reaches(pattern, from, directory string) bool {
-	base, _, hasWildcard := strings.Cut(pattern, "...")
-	rest, err := filepath.Rel(filepath.Join(from, filepath.Dir(base)), directory)
-	return hasWildcard && isRelative(pattern) && err == nil && filepath.IsLocal(rest)
+// linkedInTree lists the packages of the test binary that are in a directory tree, except for the standard library.
+func (b *Build) linkedInTree(ctx context.Context, tree string) (packages []string) {
+	const format = "{{if not .Standard}}{{.ImportPath}}\t{{.Dir}}{{end}}"
+	arguments := append([]string{"list", "-e", "-test", "-deps", "-f", format}, b.plainFlags()...)
+	list := exec.CommandContext(ctx, "go", arguments...)
+	list.Dir = b.Folder
+	out, _ := list.Output() // the build reports what is wrong
+	for line := range strings.SplitSeq(string(out), "\n") {
+		name, directory, _ := strings.Cut(line, "\t")
+		if path, _, _ := strings.Cut(name, " "); isInTree(directory, tree) { // a test's variant has a suffix
+			packages = append(packages, path)
+		}
+	}
+	return packages
+}
+
+// isInTree reports whether the pattern tree/... selects a directory. It selects nothing below a vendor directory.
+func isInTree(directory, tree string) bool {
+	rest, err := filepath.Rel(tree, directory)
+	return err == nil && filepath.IsLocal(rest) && !strings.Contains("/"+filepath.ToSlash(rest), "/vendor/")
 }
 
 func isRelative(pattern string) bool {

@@ -26,12 +26,13 @@ func TestPatternsMoveToThePackagesDirectory(t *testing.T) {
 	}
 }
 
-func TestWhichPatternsReachADirectory(t *testing.T) {
-	for pattern, want := range map[string]bool{
-		"./../...": true, "../...": true, "./...": false, "./..": false, "./../other/...": false, "example.com/...": false,
+func TestWhichDirectoriesAreInATree(t *testing.T) {
+	for directory, want := range map[string]bool{
+		"/module": true, "/module/.cache": true, "/module/vendor": true, "/module/vendor/lock": false, "/modules": false,
+		"": false,
 	} {
-		if got := reaches(pattern, "/module/locks", "/module/.cache"); got != want {
-			t.Errorf("%s: got %t, want %t", pattern, got, want)
+		if got := isInTree(directory, "/module"); got != want {
+			t.Errorf("%s: got %t, want %t", directory, got, want)
 		}
 	}
 }

@@ -52,7 +52,7 @@ func BuildSelf(ctx context.Context, temporary func() string) (*Self, error) {
 	var messages strings.Builder
 	covering := build
 	patterns, covered := build.covered(ctx)
-	covering.Flags = slices.Concat(build.Flags, coverFlags(build.forWorker(ctx, patterns, covered)))
+	covering.Flags = slices.Concat(build.Flags, coverFlags(build.forWorker(ctx, patterns)))
 	if testing.CoverMode() != "" && build.Rewrites(ctx, covered) {
 		covering.Verbatim, self.Covering = true, filepath.Join(folder, "picklock-coverage.exe")
 		_, err = covering.Compile(ctx, self.Covering, &messages)

@@ -248,6 +248,9 @@ func TestCoverageWithTheCacheInTheModule(t *testing.T) {
 	m.env = []string{
 		"GOCACHE=" + strings.TrimSpace(m.run("go", "env", "GOCACHE")), "XDG_CACHE_HOME=" + filepath.Join(m.folder, ".cache"),
 	}
+	// The pattern covers this package, although go list leaves it out.
+	m.write("_linked/linked.go", "package linked\n\nfunc One() int { return 1 }\n")
+	m.write("linked_test.go", "package locks\n\nimport \"locks/_linked\"\n\nvar _ = linked.One()\n")
 	m.expect(map[string]string{"Correct": passes}, "-short", "-coverprofile=profile", "-coverpkg=./...")
 	m.match(m.run("go", "tool", "cover", "-func=profile"), `pause\s+100.0%`)
 }
