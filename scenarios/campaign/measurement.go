@@ -75,7 +75,10 @@ func summarise(s *scenarios.Scenario, outcome *runner.Outcome) (*measure.Summary
 		return nil, err
 	}
 	if len(outcome.Requests) > 0 {
-		run.Requests, run.WakeUps = outcome.Requests, outcome.WakeUps
+		run.Requests = outcome.Requests
+	}
+	if len(outcome.WakeUps) > 0 {
+		run.WakeUps = outcome.WakeUps
 	}
 	run.MarkSkipped(outcome.Skipped)
 	for _, ranges := range outcome.Busy {

@@ -55,10 +55,10 @@ type recorder struct {
 	injector *faults.Injector // where a fault waits for the end of a lease
 	// requests is when a Redis machine executed a command of a client, from simulated time 0 on.
 	requests []time.Duration
-	// nodeRequests is the same for a job or a loop on ZooKeeper.
-	nodeRequests []time.Duration
 	// wakeUps is when one has woken a client, as often as it has.
 	wakeUps []time.Duration
+	// nodeRequests is when ZooKeeper executed a request of a job or a loop.
+	nodeRequests []time.Duration
 
 	abandoned map[*sim.Node]*abandonedAcquires
 }

@@ -122,8 +122,8 @@ type Outcome struct {
 	LeakSource string `json:",omitempty"`
 	// LeakSites are the places at which those goroutines wait, as far as they are known.
 	LeakSites []LeakSite `json:",omitempty"`
-	// Requests is when the server executed a request of a client, WakeUps when it woke one. Those of a lock on
-	// ZooKeeper are in the history instead.
+	// Requests is when the server executed a request of a client, WakeUps when it woke one. On ZooKeeper the
+	// history has the wake-ups instead, and the requests of a lock.
 	Requests, WakeUps []time.Duration
 	Exchanges         []Exchange // with Redis machines; nil unless the setup asks for them
 	Frames            []Frame    // the same of the ZooKeeper machine

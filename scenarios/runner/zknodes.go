@@ -60,16 +60,8 @@ func (w *nodeWatcher) executed(e zookeeper.Executed, by *client) {
 // count notes a client's request for the measures of load. The history lacks the reads and the refused requests.
 func (w *nodeWatcher) count(e zookeeper.Executed, by *client) {
 	r, now := w.run.recorder, w.run.world.Now()
-	if now < 0 || r.closed {
-		return
-	}
-	if op := e.Op.String(); by != nil && op != "ping" && op != "connect" && op != "expire" {
+	if op := e.Op.String(); by != nil && now >= 0 && !r.closed && op != "ping" && op != "connect" && op != "expire" {
 		r.nodeRequests = append(r.nodeRequests, now)
-	}
-	for _, fired := range e.Fired {
-		if w.queue.owners[fired.Conn] != nil {
-			r.wakeUps = append(r.wakeUps, now)
-		}
 	}
 }
 

@@ -188,7 +188,7 @@ func (r *recount) endOfReleases() (end time.Duration) {
 func (r *recount) countLoad() {
 	requests, wakeUps := r.Requests, r.WakeUps // the history of a run on Redis lacks its reads
 	for _, e := range r.events {
-		if e.F == history.Request && len(r.Requests) == 0 && e.Command == "event" {
+		if e.F == history.Request && e.Command == "event" {
 			wakeUps = append(wakeUps, e.Time)
 		} else if e.F == history.Request && len(r.Requests) == 0 {
 			requests = append(requests, e.Time)
