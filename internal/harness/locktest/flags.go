@@ -49,10 +49,7 @@ func goCommandLine() (arguments []string, folder string) {
 func workingDirectory(resolved string, environment []string) string {
 	for _, variable := range environment {
 		named, isPWD := strings.CutPrefix(variable, "PWD=")
-		if !isPWD || !filepath.IsAbs(named) {
-			continue
-		}
-		if target, _ := filepath.EvalSymlinks(named); target == resolved {
+		if isPWD && filepath.IsAbs(named) && resolve(named) == resolved {
 			return named
 		}
 	}
@@ -101,12 +98,22 @@ func absolute(folder, path string) string {
 	return filepath.Join(folder, path)
 }
 
-// opened is the file that a process in a directory opens by a path. The system takes ".." after resolving links.
+// opened is the file that a process in a directory opens by a path. The system takes ".." after resolving links. The
+// links stay where they make no difference, since an overlay can name the file.
 func opened(folder, path string) string {
-	if resolved, err := filepath.EvalSymlinks(folder); err == nil {
-		folder = resolved
+	named, actual := absolute(folder, path), absolute(resolve(folder), path)
+	if resolve(filepath.Dir(named)) == resolve(filepath.Dir(actual)) {
+		return named
 	}
-	return absolute(folder, path)
+	return actual
+}
+
+// resolve follows the symbolic links in a path, if it exists.
+func resolve(path string) string {
+	if resolved, err := filepath.EvalSymlinks(path); err == nil {
+		return resolved
+	}
+	return path
 }
 
 // readOverlay reads the user's overlay, and writes it to scratch with absolute paths.

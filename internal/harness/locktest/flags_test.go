@@ -59,6 +59,9 @@ func TestAFlagsFileIsFoundAboveTheTargetOfALink(t *testing.T) {
 	if err = os.WriteFile(filepath.Join(root, "real", "overlay.json"), []byte("{}"), 0o666); err != nil {
 		t.Fatal(err)
 	}
+	if got, want := opened(link, "ci.mod"), filepath.Join(link, "ci.mod"); got != want {
+		t.Errorf("got %s, want %s, which an overlay would name", got, want)
+	}
 	b := Build{Folder: link}
 	err = b.inherit([]string{"-modfile=../ci.mod", "-overlay=../overlay.json"}, link, t.TempDir())
 	if want := []string{"-modfile=" + filepath.Join(root, "real", "ci.mod")}; err != nil || !slices.Equal(b.Flags, want) {
