@@ -56,6 +56,7 @@ func publishLibrary(t *testing.T) {
 	t.Setenv("GOSUMDB", "off")
 	t.Setenv("GOWORK", "")
 	cache := filepath.Join(t.TempDir(), "module cache")
+	proxy.check(os.Mkdir(cache, 0o777))
 	t.Setenv("GOMODCACHE", cache)
 	t.Cleanup(func() {
 		proxy.check(filepath.WalkDir(cache, func(path string, _ fs.DirEntry, _ error) error { return os.Chmod(path, 0o700) }))
@@ -181,6 +182,20 @@ func TestSameResultWhereverTheLockLies(t *testing.T) {
 			t.Errorf("%s: got %q, and in the user's module %q", place, got, want)
 		}
 	}
+}
+
+// Then ./... also covers the dependencies, whose rewriting the cover tool would drop.
+func TestCoverageWithBothCachesInTheModule(t *testing.T) {
+	long.ForRelease(t)
+	template := newModule(t)
+	publishLibrary(t)
+	m := importer(t, "suite", template.read(filepath.Join(template.folder, "go.mod")))
+	t.Setenv("GOCACHE", m.must("env GOCACHE"))
+	t.Setenv("GOFLAGS", "-modcacherw")
+	t.Setenv("GOMODCACHE", filepath.Join(m.folder, ".modules"))
+	t.Setenv("XDG_CACHE_HOME", filepath.Join(m.folder, ".cache"))
+	m.must(required, tidy)
+	m.match(m.run("go", "test", "-coverpkg=./...", "-picklock.scenario=preempted-threads"), "Two holders at once")
 }
 
 // raceResult is the entries that go test and the command print for the turnstile, and their counterexamples, which

@@ -52,8 +52,9 @@ func BuildSelf(ctx context.Context, temporary func() string) (*Self, error) {
 	var messages strings.Builder
 	covering := build
 	patterns, covered := build.covered(ctx)
-	covering.Flags = slices.Concat(build.Flags, coverFlags(build.forWorker(ctx, patterns)))
-	if testing.CoverMode() != "" && build.Rewrites(ctx, covered) {
+	selection := build.forWorker(ctx, patterns)
+	covering.Flags = slices.Concat(build.Flags, coverFlags(selection))
+	if testing.CoverMode() != "" && build.Rewrites(ctx, slices.Concat(covered, selection)) {
 		covering.Verbatim, self.Covering = true, filepath.Join(folder, "picklock-coverage.exe")
 		_, err = covering.Compile(ctx, self.Covering, &messages)
 	} else {
