@@ -52,6 +52,7 @@ type Job struct {
 	ServerVersion string
 	Strict        []string
 	Known         []Defect
+	Unconfined    bool
 	Confined      bool
 	Writable      []string
 }
@@ -76,6 +77,7 @@ type Leader struct {
 	ServerVersion string
 	Strict        []string
 	Known         []Defect
+	Unconfined    bool
 	Confined      bool
 	Writable      []string
 }
@@ -146,7 +148,7 @@ func (j Job) Entry(name string) (impl.Entry, error) {
 	f := function{"Job", j.prepare(), Lock{
 		Lease: j.Lease, Recovery: j.Recovery, ZooKeeper: j.ZooKeeper, ServerVersion: j.ServerVersion,
 		Cluster: j.Cluster, Servers: j.Servers,
-		Strict: j.Strict, Known: j.Known, Confined: j.Confined, Writable: j.Writable,
+		Strict: j.Strict, Known: j.Known, Unconfined: j.Unconfined, Confined: j.Confined, Writable: j.Writable,
 	}}
 	job, err := j.guarantees()
 	return f.entry(name, impl.Guarantees{Job: job}, err,
@@ -158,7 +160,7 @@ func (j Job) Entry(name string) (impl.Entry, error) {
 func (l Leader) Entry(name string) (impl.Entry, error) {
 	f := function{"Leader", l.New, Lock{
 		Lease: l.Lease, ZooKeeper: l.ZooKeeper, ServerVersion: l.ServerVersion, Strict: l.Strict, Known: l.Known,
-		Cluster: l.Cluster, Servers: l.Servers, Confined: l.Confined, Writable: l.Writable,
+		Cluster: l.Cluster, Servers: l.Servers, Unconfined: l.Unconfined, Confined: l.Confined, Writable: l.Writable,
 	}}
 	var tooSoon, restarts error
 	if l.Within <= l.Lease {

@@ -79,8 +79,11 @@ type Lock struct {
 	// docs/guides/defects.md.
 	Known []Defect
 
-	// Confined has the kernel refuse real connections, and changes to files outside t.TempDir and Writable. A refusal
-	// makes the result unknown. Files and connections that the test has opened before stay usable. It needs Linux.
+	// Unconfined lets the code under test change real files and open real connections. Without it, Linux refuses such
+	// connections, and changes outside t.TempDir, os.TempDir and Writable. A refusal makes the result unknown. Files and
+	// connections that the test has opened before stay usable.
+	Unconfined bool
+	// Confined states the default, and overrides Unconfined.
 	Confined bool
 	// Writable lists further files and directories that confined code may change.
 	Writable []string
@@ -260,7 +263,7 @@ func (l Lock) entry(name string) *impl.Entry {
 	pause := min(max(l.Lease/1000, time.Millisecond), 10*time.Millisecond)
 	e := &impl.Entry{
 		Name: name, Backend: "redis", Library: true, Servers: l.Servers > 1, ServerVersion: l.ServerVersion,
-		Lease: l.Lease, Recovery: l.Recovery, Confined: l.Confined, Writable: l.Writable,
+		Lease: l.Lease, Recovery: l.Recovery, Confined: l.Confined || !l.Unconfined, Writable: l.Writable,
 		Guarantees: impl.Guarantees{
 			Leased: true, Reentrant: l.Reentrant, Fair: l.Fair, Renewed: l.Renews, CleansUp: l.CleansUp,
 			Replicated: l.Replicated, Cluster: l.Cluster, SharedHandle: l.SharedHandle,

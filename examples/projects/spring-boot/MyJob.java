@@ -2,7 +2,7 @@ import billing.*;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.support.GenericApplicationContext;
 
-@picklock.Options(lease = 60_000, longest = 20_000, confined = true)
+@picklock.Options(lease = 60_000, longest = 20_000)
 public class MyJob implements picklock.Job {
     private final Billing billing;
 

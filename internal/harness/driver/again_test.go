@@ -46,13 +46,14 @@ func TestRunAgainByChance(t *testing.T) {
 	if os.Getenv(chosen) != "" {
 		lock, made, reruns := soundLock(), 0, false
 		sound := lock.New
+		lock.Writable = []string{flag.Lookup("picklock.out").Value.String()}
 		lock.New = func(m *picklock.Machine) (picklock.Mutex, error) {
 			const soundRuns = 2
 			if m.Lease() != twoClientsLease { // a run that learns the lock keys
 				return sound(m)
 			}
 			if made++; made == 1 { // the first worker searches, the second runs the seed again
-				reruns = os.Mkdir(filepath.Join(flag.Lookup("picklock.out").Value.String(), "searched"), 0o777) != nil
+				reruns = os.Mkdir(filepath.Join(lock.Writable[0], "searched"), 0o777) != nil
 			}
 			if reruns && made <= 2*soundRuns {
 				return sound(m)

@@ -15,7 +15,8 @@ import (
 
 var workerGuard = sync.OnceValues(confine.Self)
 
-// serveConfined is serve for a lock that may ask for confinement. The test's own setup and cleanup are not confined.
+// serveConfined is serve under confinement, unless the lock has turned that off. The test's own setup and cleanup are
+// not confined.
 func serveConfined(t *testing.T, lock impl.Entry) error {
 	if !lock.Confined {
 		return serve(t, lock)

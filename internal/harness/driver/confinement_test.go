@@ -18,7 +18,7 @@ import (
 // reach ignores the errors of what is refused, as an application may.
 func reach(how, target string) error {
 	switch how {
-	case "file":
+	case "file", "unconfined":
 		_ = os.WriteFile(target, nil, 0o600)
 	case "subprocess":
 		_ = exec.Command("touch", target).Run()
@@ -34,7 +34,7 @@ func reach(how, target string) error {
 func TestConfined(t *testing.T) {
 	if how := os.Getenv("REACH"); how != "" {
 		picklock.Test(t, picklock.Lock{
-			Renews: true, Confined: true, Writable: []string{os.Getenv("WRITABLE")},
+			Renews: true, Unconfined: how == "unconfined", Writable: []string{os.Getenv("WRITABLE")},
 			New: func(m *picklock.Machine) (picklock.Mutex, error) {
 				mutex, err := renewing(m)
 				return mutex, errors.Join(err, reach(how, os.Getenv("TARGET")))
@@ -61,15 +61,21 @@ func TestConfined(t *testing.T) {
 		{"socket", server.Addr().String(), true},
 		{"file", allowed, false},
 		{"temporary", "", false},
+		{"unconfined", data, false},
 	} {
 		test := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestConfined$", "-picklock.seeds=1",
 			"-picklock.scenario=contention", "-picklock.out="+t.TempDir())
-		test.Env = append(os.Environ(), "REACH="+c.how, "TARGET="+c.target, "WRITABLE="+allowed)
+		temporary := t.TempDir()
+		test.Env = append(os.Environ(), "REACH="+c.how, "TARGET="+c.target, "WRITABLE="+allowed, "GOTMPDIR="+temporary)
 		out, err := test.CombinedOutput()
 		if (err != nil) != c.refused || strings.Contains(string(out), c.target+" was refused") != c.refused {
 			t.Errorf("%+v: got %v:\n%s", c, err, out)
 		}
-		if _, err := os.Stat(c.target); (err == nil) != (c.target == allowed) {
+		left, err := os.ReadDir(temporary)
+		if err != nil || len(left) > 0 {
+			t.Errorf("%+v: it leaves %v, %v", c, left, err)
+		}
+		if _, err := os.Stat(c.target); (err == nil) != (c.target != "" && !c.refused) {
 			t.Errorf("%+v: the file gives %v", c, err)
 		}
 	}

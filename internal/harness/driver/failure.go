@@ -62,7 +62,7 @@ func nonEmpty(parts []string) []string {
 
 // nondeterminism says why runs of one seed differ, and what to do.
 func (tr *trial) nondeterminism() string {
-	if tr.whyPlain != "" {
+	if tr.plain {
 		return "the plain build leaves select, map order and math/rand/v2 nondeterministic: use the instrumented build"
 	}
 	return "the code is nondeterministic: look for state that outlives a run, and for addresses in what it sends"

@@ -25,7 +25,7 @@ var (
 	strictFlag   = setting("strict", "the warnings that fail the test: all, or names with commas")
 	failOnFlag   = setting("failon", "the level from which a defect fails: critical, high, medium or low (default)")
 	outFlag      = setting("out", "the directory for failure reports (default picklock-out beside the test)")
-	buildFlag    = setting("build", "instrumented or plain (default instrumented, or plain where that cannot be built)")
+	buildFlag    = setting("build", "instrumented (default) or plain, which finds fewer bugs")
 	formatFlag   = setting("result-format", "files for the result of the package's locks, such as junit=junit.xml")
 
 	failFastFlag    = setting("failfast", "true stops each lock at its first defect; unlike -failfast, other tests go on")

@@ -84,8 +84,8 @@ func (tr *trial) pass(result *gate.Result) string {
 	if tr.lock.RacesUnchecked {
 		lines = append(lines, summary.RacesUnchecked+"; run go test -race for that")
 	}
-	if tr.whyPlain != "" {
-		lines = append(lines, tr.plainNote())
+	if tr.plain {
+		lines = append(lines, plainNote)
 	}
 	if names := summary.Scenarios(rows, func(row *campaign.Row) bool { return row.Unstable.Seeds > 0 }); len(names) > 0 {
 		lines = append(lines, "a seed ran differently the second time in "+locktest.Some(names)+"; "+tr.nondeterminism())

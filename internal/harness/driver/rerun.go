@@ -18,7 +18,7 @@ func (tr *trial) command(flags ...string) string {
 	if text := oversleepFlag.String(); text != "" {
 		words = append(words, "-picklock.oversleep="+text)
 	}
-	if tr.whyPlain != "" {
+	if tr.plain {
 		words = append(words, "-picklock.build="+locktest.Plain)
 	}
 	return visible.Shell(words...)

@@ -74,10 +74,12 @@ type trial struct {
 	t     *testing.T
 	lock  campaign.Description
 	locks *runner.Locks // run the lock in a worker
-	// build is the workers' binary. If that is the plain build, whyPlain gives the reason.
-	build    *locktest.Self
-	whyPlain string
-	inputs   *workerInputs
+	// build is the workers' binary. plain says that it is not instrumented.
+	build  *locktest.Self
+	plain  bool
+	inputs *workerInputs
+	// scratch has the workers' t.TempDir, which one that is killed cannot remove.
+	scratch string
 
 	strict   []scenarios.Warning
 	budget   time.Duration
@@ -118,9 +120,14 @@ func (tr *trial) test() (s summary.Summary, text string, err error) {
 	if logsInputs() {
 		tr.inputs = &workerInputs{folder: tr.t.TempDir()}
 	}
+	tr.scratch, err = os.MkdirTemp(os.Getenv("GOTMPDIR"), "") // a short path leaves room for the names of Unix sockets
+	if err != nil {
+		return s, "", err
+	}
+	defer os.RemoveAll(tr.scratch)
 	binary.Command = tr.worker(tr.build.Program)
 	defer binary.Close()
-	o.Campaign.Workers, o.PlainBuild, o.Deadline = binary.Workers(runtime.GOMAXPROCS(0)), tr.whyPlain != "", tr.deadline
+	o.Campaign.Workers, o.PlainBuild, o.Deadline = binary.Workers(runtime.GOMAXPROCS(0)), tr.plain, tr.deadline
 	if o.RegressionCases, err = tr.regressionCases(); err != nil {
 		return s, "", err
 	}

@@ -19,43 +19,38 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/chance"
-	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
-// chooseBuild makes the instrumented worker, or falls back to this binary.
+// chooseBuild makes the instrumented worker, or takes this binary if the plain build is asked for.
 func (tr *trial) chooseBuild(ctx context.Context) (err error) {
 	switch buildFlag.String() {
 	case locktest.Plain:
-		tr.whyPlain = "as requested"
+		tr.plain, tr.build = true, &locktest.Self{}
+		tr.build.Program, err = os.Executable()
+		return err
 	case "", locktest.Instrumented:
 		tr.build, err = locktest.BuildSelf(ctx, tr.t.TempDir)
-		switch {
-		case err == nil:
-			return nil
-		case ctx.Err() != nil:
-			return errors.New("incomplete: -timeout ended during the instrumented build, which compiles the standard " +
-				"library the first time: raise -timeout")
-		case errors.Is(err, locktest.ErrNotLinked):
-			return fmt.Errorf("unknown: %w", err)
-		case buildFlag.String() != "" || !errors.Is(err, locktest.ErrUnavailable):
-			return fmt.Errorf("the instrumented build failed (-picklock.build=plain runs without it): %w", err)
-		}
-		tr.whyPlain = err.Error()
-		fmt.Fprintf(os.Stderr, "picklock: %s: %s\n", visible.Line(tr.lock.Name), tr.plainNote()) // seen without -v too
 	default:
 		return fmt.Errorf("-picklock.build %s: want %s or %s", buildFlag.String(), locktest.Instrumented, locktest.Plain)
 	}
-	tr.build = &locktest.Self{}
-	tr.build.Program, err = os.Executable()
-	return err
+	switch {
+	case err == nil:
+		return nil
+	case ctx.Err() != nil:
+		return errors.New("incomplete: -timeout ended during the instrumented build, which compiles the standard " +
+			"library the first time: raise -timeout")
+	case errors.Is(err, locktest.ErrNotLinked):
+		return fmt.Errorf("unknown: %w", err)
+	case errors.Is(err, locktest.ErrUnavailable):
+		return fmt.Errorf("unknown: %w; -picklock.build=plain runs without it, and finds fewer bugs", err)
+	}
+	return fmt.Errorf("the instrumented build failed (-picklock.build=plain runs without it): %w", err)
 }
 
-func (tr *trial) plainNote() string {
-	return "plain build (" + tr.whyPlain + "); not covered: clock skew in package time, goroutine preemption, " +
-		"process identity and package variables; select and math/rand/v2 are nondeterministic"
-}
+const plainNote = "plain build; not covered: clock skew in package time, goroutine preemption, " +
+	"process identity and package variables; select and math/rand/v2 are nondeterministic"
 
 // worker starts a test binary for this test alone, with the test's own flags.
 func (tr *trial) worker(program string) func(context.Context) *exec.Cmd {
@@ -69,6 +64,7 @@ func (tr *trial) worker(program string) func(context.Context) *exec.Cmd {
 	return func(ctx context.Context) *exec.Cmd {
 		c := locktest.Worker(ctx, program, locktest.StartFolder, []string{tr.lock.Test},
 			slices.Concat(flags, tr.inputs.flags())...)
+		c.Env = append(c.Env, "GOTMPDIR="+tr.scratch)
 		if covers {
 			c.WaitDelay = 30 * time.Second // it writes its counters as it exits
 		}

@@ -5,8 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -23,13 +21,13 @@ type Confinement struct {
 // Start starts a guest and has it load its file. The end of ctx interrupts the loading.
 //
 // The options are in the file, so a launch without a Confinement first loads it under the strictest one, and again if
-// that has made a difference. Java loads a class without running its code.
+// that has made a difference.
 func Start(ctx context.Context, launch Launch) (*Guest, error) {
 	if launch.Confinement != nil {
 		return startConfined(ctx, launch, *launch.Confinement)
 	}
 	unavailable := confine.Available()
-	first := Confinement{Guarded: unavailable == nil && launch.Language != "java"}
+	first := Confinement{Guarded: unavailable == nil}
 	g, err := load(ctx, launch, first)
 	if errors.Is(err, errGuardedStart) {
 		unavailable = errGuardedStart
@@ -46,7 +44,7 @@ func Start(ctx context.Context, launch Launch) (*Guest, error) {
 	g.Close()
 	if err != nil && refused == nil {
 		return nil, err
-	} else if err != nil && mayBeConfined(launch.Path) {
+	} else if err != nil {
 		return nil, &LoadError{Message: "while loading, " + refused.Refusal("writable") +
 			"; the options apply only once the file has loaded, so import the application in the constructor"}
 	}
@@ -88,17 +86,9 @@ func (g *Guest) confineLoading() error {
 	return nil
 }
 
-var confinedWords = regexp.MustCompile(`\b(Job|Leader|longest|within|confined)\b|(import|export)\s*\*`)
-
-// mayBeConfined is for a file that has not loaded. One that can only have ordinary locks may use real files.
-func mayBeConfined(path string) bool {
-	text, err := os.ReadFile(path)
-	return err != nil || confinedWords.Match(text) || !strings.Contains(string(text), "unlock")
-}
-
 func (g *Guest) wantedConfinement(unavailable error) (c Confinement) {
 	for _, d := range g.declarations {
-		if g.confines(d) {
+		if d.Confined {
 			c.Guarded, c.Writable = true, append(c.Writable, d.Writable...)
 		}
 	}
@@ -108,19 +98,21 @@ func (g *Guest) wantedConfinement(unavailable error) (c Confinement) {
 	return c
 }
 
-// confines applies the default: code that is promised private files is confined.
-func (g *Guest) confines(d *declaration) bool {
-	if slices.Contains(d.stated, "confined") {
-		return d.Confined
+// isolate gives the machine of a lock private files, which that of a job or a loop always has. A lock that has turned
+// confinement off, or lists writable paths, has asked for the real ones. The Java shim has no private files.
+func (m *machine) isolate(d *declaration) {
+	m.guest.mutex.Lock()
+	defer m.guest.mutex.Unlock()
+	if d.Confined && len(d.Writable) == 0 && m.guest.launch.Language != "java" && m.files.root == "" {
+		m.stepLocked(newEvent("isolate", 0))
 	}
-	return d.kind != lockKind && g.launch.Language != "java"
 }
 
 // enforce applies the options of what is about to be constructed.
 func (g *Guest) enforce(d *declaration) {
 	switch p := g.process; {
 	case p.guard == nil:
-	case g.confines(d):
+	case d.Confined:
 		p.guard.Enforce(confine.NewPolicy(append([]string{g.launch.Scratch}, d.Writable...),
 			func(a confine.Access) { p.refused.CompareAndSwap(nil, &a) }))
 	default:

@@ -90,11 +90,11 @@ func TestConfinementOptions(t *testing.T) {
 		{"other path", "a.py", job + "  writable = 'sub'", false},
 		{"opted out", "a.py", job + "  confined = False", true},
 		{"job at load", "a.py", job + nativeChange, false},
-		{"lock", "a.py", lock, true},
-		{"lock at load", "a.py", lock + nativeChange, true},
-		{"confined lock", "a.py", lock + "  confined = True", false},
-		{"java", "J.java", fmt.Sprintf(java, ""), true},
-		{"confined java", "J.java", fmt.Sprintf(java, ", confined = true"), false},
+		{"lock", "a.py", lock, false},
+		{"lock at load", "a.py", lock + nativeChange, false},
+		{"lock opted out", "a.py", lock + "  confined = False", true},
+		{"java", "J.java", fmt.Sprintf(java, ""), false},
+		{"java opted out", "J.java", fmt.Sprintf(java, ", confined = false"), true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			state := confinedDirectory(t)
@@ -111,6 +111,44 @@ func TestConfinementOptions(t *testing.T) {
 				}
 			}
 			if (state() != before) != c.changes || strings.Contains(got, "/data was refused") == c.changes {
+				t.Errorf("it leaves:\n%sand gives:\n%s", state(), got)
+			}
+		})
+	}
+}
+
+func TestFilesOfLock(t *testing.T) {
+	const (
+		python = `import os
+class Lock:
+  def __init__(self, m):
+    open("app.log", "a").write("x")
+    os.truncate("data", 1)
+  lock = unlock = lambda *_: True
+`
+		node = `const fs = require('fs');
+exports.lock = () => {
+  fs.appendFileSync('app.log', 'x');
+  fs.writeFileSync('data', 'x');
+  return { lock: () => true, unlock() {} };
+};
+`
+	)
+	for _, c := range []struct {
+		name, file, text string
+		real             bool
+	}{
+		{"python", "a.py", python, false},
+		{"python opted out", "a.py", python + "  confined = False", true},
+		{"python writable", "a.py", python + "  writable = ['app.log', 'data']", true},
+		{"node", "a.cjs", node, false},
+		{"node opted out", "a.cjs", node + "exports.options = { confined: false };", true},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			state := confinedDirectory(t)
+			before, s := state(), start(t, prepare(t, File{Path: writeFile(t, c.file, c.text)}))
+			got := transcript(s.run(t, "key", "lock", "", 1))
+			if (state() != before) != c.real || !strings.Contains(got, "acquire ok") {
 				t.Errorf("it leaves:\n%sand gives:\n%s", state(), got)
 			}
 		})

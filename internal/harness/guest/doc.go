@@ -22,6 +22,7 @@
 //	locate 0                      from now on, send from whenever its code starts a timer
 //	timers LIMIT                  ask for its latest timer that is due by LIMIT
 //	census 0                      ask what it keeps running
+//	isolate 0                     make all its files private, as newjob and newleader do
 //	new CALL <LOCK> LEASE PERMITS SERVER,... <KEY>...
 //	                              make a handle, which is then known by the number of this call
 //	newjob CALL ...               like new, for a job; its methods are run, run:INDEX of a declared call, and invariant,

@@ -143,7 +143,8 @@ func (g *Guest) describe() error {
 			if slices.ContainsFunc(g.declarations, func(d *declaration) bool { return d.name == a.text }) {
 				return fmt.Errorf("two locks are named %s: rename one", a.text)
 			}
-			g.declarations = append(g.declarations, &declaration{kind: kind(a.verb), name: a.text})
+			d := &declaration{kind: kind(a.verb), name: a.text, Lock: picklock.Lock{Confined: true}}
+			g.declarations = append(g.declarations, d)
 		case "declare", "attribute":
 			d := g.declarations[len(g.declarations)-1]
 			if a.verb == "attribute" && g.ownsAttribute(d, a.text, a.detail) {
@@ -175,7 +176,7 @@ func (g *Guest) listLocks() error {
 		if err != nil {
 			return fmt.Errorf("%s: %w", d.name, err)
 		}
-		entry.Guest = true
+		entry.Guest, entry.Confined = true, d.Confined
 		description := campaign.DescriptionOf(entry, d.Servers, d.withDefaults().Lease)
 		description.Draft, description.DefaultLease = d.leftToDo(), d.Lease == 0
 		entry.OwnSession = true
@@ -193,6 +194,7 @@ func (g *Guest) lockEntry(d *declaration, language string) (impl.Entry, error) {
 	lock.New = func(on *picklock.Machine) (picklock.Mutex, error) {
 		m := g.machine(on)
 		g.enforce(d)
+		m.isolate(d)
 		return m.newMutex(d, on)
 	}
 	return lock.Entry(language + "/" + d.name)

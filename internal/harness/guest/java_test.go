@@ -126,7 +126,7 @@ func TestJavaCompilerMessages(t *testing.T) {
 }
 
 // The key is the directory to write to, and the pause outlasts the timeout of the read.
-const javaDeployment = `@picklock.Options(servers = 3, serverVersion = "redis 7.0", confined = true, writable = %q)
+const javaDeployment = `@picklock.Options(servers = 3, serverVersion = "redis 7.0", writable = %q)
 public class Deployed implements picklock.Lock {
   final picklock.Machine m;
   public Deployed(picklock.Machine m) { this.m = m; }

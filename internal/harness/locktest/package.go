@@ -210,7 +210,9 @@ func (p *Package) Worker(ctx context.Context) *exec.Cmd {
 		tests = append(tests, lock.Test)
 	}
 	const forEver = "-test.count=1000000000"
-	return Worker(ctx, p.Program, p.folder, tests, forEver)
+	c := Worker(ctx, p.Program, p.folder, tests, forEver)
+	c.Env = append(c.Env, "GOTMPDIR="+p.temporary) // for t.TempDir, which a worker that is killed cannot remove
+	return c
 }
 
 // Worker starts a test binary as the worker for the locks of some of its tests.

@@ -191,7 +191,7 @@ func TestSpinLoop(t *testing.T) {
 
 func TestPlain(t *testing.T) {
 	newModule(t).expect(map[string]string{
-		"Correct":     `plain build \(as requested\); not covered: .*--- PASS`,
+		"Correct":     `plain build; not covered: .*--- PASS`,
 		"Panic":       `my words` + withStack,
 		"GoPanic":     `panic: my words` + withStack,
 		"Exit":        `os.Exit\(0\)` + withStack,
@@ -314,11 +314,10 @@ func TestBinaryOlderThanItsSources(t *testing.T) {
 	m := newModule(t)
 	program := filepath.Join(m.folder, "locks.exe")
 	m.run("go", "test", "-c", "-o", program)
-	command := []string{program, "-test.run=Correct", "-test.short", "-picklock.build=instrumented"}
+	command := []string{program, "-test.run=Correct", "-test.short"}
 	m.match(m.run(command...), `^PASS`)
 	m.write("later_test.go", "package locks\n\nfunc init() { panic(1) }\n")
-	m.match(m.run(command...), `FAIL.*do not give this test binary`)
-	m.match(m.run(command[:3]...), `plain build .*do not give this test binary.*PASS`)
+	m.match(m.run(command...), `FAIL.*unknown: .*do not give this test binary`)
 }
 
 func TestWithoutToolchain(t *testing.T) {
@@ -327,8 +326,8 @@ func TestWithoutToolchain(t *testing.T) {
 	program := filepath.Join(m.folder, "locks.exe")
 	m.run("go", "test", "-c", "-o", program)
 	m.env = []string{"PATH="}
-	m.match(m.run(program, "-test.run=Correct"), `plain build .*go command is not in PATH.*not covered.*PASS`)
-	m.match(m.run(program, "-test.run=Correct", "-picklock.build=instrumented"), `FAIL.*go command is not in PATH`)
+	m.match(m.run(program, "-test.run=Correct"), `FAIL.*unknown: .*go command is not in PATH; -picklock.build=plain`)
+	m.env = append(m.env, "PICKLOCK_BUILD=plain")
 	m.match(m.run(program, "-test.run=Correct", "-test.timeout=8s", "-picklock.seeds=100000000"),
 		`FAIL.*incomplete: -timeout ended the suite after \d+ of 100000000 seeds`)
 	// However small, a budget does not replace the default seeds.

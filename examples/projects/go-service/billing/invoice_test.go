@@ -10,7 +10,7 @@ import (
 
 func TestInvoice(t *testing.T) {
 	picklock.TestJob(t, picklock.Job{
-		Lease: Lease, Longest: 20 * time.Second, Confined: true,
+		Lease: Lease, Longest: 20 * time.Second,
 		New: func(m *picklock.Machine) (Task, error) {
 			return func(ctx context.Context) error { return Invoice(ctx, m.Work) }, nil
 		},

@@ -9,7 +9,7 @@ import (
 
 func TestRemind(t *testing.T) {
 	picklock.TestLeader(t, picklock.Leader{
-		Lease: Lease, Within: 3 * Lease, Confined: true,
+		Lease: Lease, Within: 3 * Lease,
 		New: func(m *picklock.Machine) (Task, error) {
 			return func(ctx context.Context) error { return Remind(ctx, m.Duty) }, nil
 		},

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { encode } from './host.mjs';
 import { local, machine } from './machine.mjs';
 
-/** Is empty on each new machine. For a lock, only this is private. */
+/** Is empty on each new machine. Only this is private until the machine is isolated. */
 export const DIRECTORY = '/picklock';
 
 const COPIES = fileURLToPath(new URL(`../files-${process.pid}-${Date.now()}`, import.meta.url));
@@ -53,7 +53,7 @@ class Disk {
   opened = new Map();
 
   /**
-   * Sends the action "file". The host follows only the files of jobs and leader loops.
+   * Sends the action "file". The host follows only the files of isolated machines.
    * @param {'root' | 'removed' | 'database'} what
    * @param {string} name
    */

@@ -40,6 +40,8 @@ function nextEvent() {
       return calls.invoke(id, fields);
     case 'cancel':
       return machine.cancels.get(id)?.(fields[0]);
+    case 'isolate':
+      return disk.isolate();
     case 'new':
       return calls.construct(id, fields);
     case 'newjob':

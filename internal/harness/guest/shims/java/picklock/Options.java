@@ -26,7 +26,7 @@ public @interface Options {
     String serverVersion() default "";
 
     /** The kernel refuses real connections, and writes outside the temporary directory. */
-    boolean confined() default false;
+    boolean confined() default true;
 
     /** Further paths that confined code may write to. */
     String[] writable() default {};

@@ -14,7 +14,7 @@ from typing import Any
 from . import host, scheduler
 
 DIRECTORY = "/picklock"
-"""Is empty on each new machine. For a lock, only this is private."""
+"""Is empty on each new machine. Only this is private until the machine is isolated."""
 
 SCRATCH = str(pathlib.Path(__file__).parents[2])
 """What a confined guest may write. All guests of a command share it."""
@@ -78,7 +78,7 @@ class Disk:
             scheduler.machine.send(f"read 0 {kind} {host.encode(self.resolved(path, follow))}")
 
     def report(self, what: str, name: str) -> None:
-        """Sends the action "file". The host follows only the files of jobs and leader loops."""
+        """Sends the action "file". The host follows only the files of isolated machines."""
         if self.scope == "/":
             scheduler.machine.send(f"file 0 {what} {host.encode(name)}")
 

@@ -83,6 +83,8 @@ def _next_event() -> None:
             machine.locates = True
         case "observe":
             machine.observes = True
+        case "isolate":
+            disk.isolate()
         case "tick":
             machine.ticked = machine.monotonic
         case "call":

@@ -70,7 +70,7 @@ func TestExportedClient(t *testing.T) {
 // Confined shows that the deferred release of a crashed process stays in the simulation.
 func TestLocalhost(t *testing.T) {
 	in(t, "job-crash")
-	testJob(t, picklock.Job{Confined: true}, func(m *picklock.Machine) call { return guarded(m, 1, cache.Default) })
+	testJob(t, picklock.Job{}, func(m *picklock.Machine) call { return guarded(m, 1, cache.Default) })
 }
 
 func TestOtherHost(t *testing.T) {
