@@ -17,17 +17,13 @@ import (
 	"time"
 	"unicode/utf16"
 
-	"github.com/rogpeppe/go-internal/txtar"
-
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/foreign"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/textfile"
 	"github.com/picklock-dev/picklock/internal/dev/long"
-	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios"
-	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/search"
 )
 
@@ -80,11 +76,11 @@ func TestReadersIgnoreEncodingAndSpacing(t *testing.T) {
 			return cmp.Or(s, &scenarios.Scenario{}).YAML(), err
 		}},
 		"replay.txt": {stored("run/replay.txt"), func(name string) (any, error) {
-			r, _, err := search.ReadReplay(name)
+			r, _, err := search.Files{}.ReadReplay(name)
 			return r, err
 		}},
 		"shrunk.txt": {stored("run/shrunk/shrunk.txt"), func(name string) (any, error) {
-			s, err := search.ReadScript(name)
+			s, err := search.Files{}.ReadScript(name)
 			if err == nil {
 				s.Scenario.AsFile()
 			}
@@ -183,71 +179,6 @@ func TestScenarioSpellings(t *testing.T) {
 	}
 }
 
-func TestLockstepScenariosLoad(t *testing.T) {
-	files := txtar.Parse([]byte(fixture(t, "stored/277a72d/scenarios.txtar"))).Files
-	if len(files) != 86 {
-		t.Fatalf("%d scenarios, want 86", len(files))
-	}
-	for _, file := range files {
-		s, err := scenarios.Parse(file.Name, file.Data)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if allow := []byte("allow:"); bytes.Count(s.YAML(), allow) < bytes.Count(file.Data, allow) {
-			t.Errorf("%s: an allow list is lost", file.Name)
-		}
-		for _, e := range s.Implementations {
-			if err := runner.Check(runner.Setup{Scenario: s, Implementation: e.Implementation}); err != nil {
-				t.Errorf("%s: %v", file.Name, err)
-			}
-		}
-	}
-}
-
-// This row violates the property errors, which lockstep did not have.
-func TestLockstepAllowListStillPasses(t *testing.T) {
-	archive := txtar.Parse([]byte(fixture(t, "stored/277a72d/scenarios.txtar")))
-	dir := t.TempDir()
-	if err := txtar.Write(archive, dir); err != nil {
-		t.Fatal(err)
-	}
-	if out, code := run(t, dir, "run", "shared-random.yaml", "--impl", "redis/setnx-px"); code != cli.ExitExpected {
-		t.Errorf("exit %d:\n%s", code, out)
-	}
-}
-
-func TestStoredVerdictsAreReadWhole(t *testing.T) {
-	for _, dir := range []string{
-		"277a72d/run", "277a72d/run/shrunk", "f77446a/run", "f77446a/run/shrunk",
-		"54cd2670/run", "54cd2670/run/shrunk", "54cd2670/python-lock", "54cd2670/semaphore",
-		"0f9f2e40/run", "0f9f2e40/run/shrunk", "0f9f2e40/python-lock", "0f9f2e40/user-lock/crossed",
-		"136acdfb/run", "136acdfb/run/shrunk", "136acdfb/python-lock", "136acdfb/user-lock/extremes",
-		"136acdfb/python-job", "136acdfb/node-leader",
-		"4511a4a1/run", "4511a4a1/run/shrunk", "4511a4a1/python-handler",
-		"2dcf3828/run", "2dcf3828/run/shrunk", "09924f68/run", "09924f68/run/shrunk",
-		"821d2c2b/run", "821d2c2b/run/shrunk",
-		"821d2c2b/compare/assumed-deadline", "821d2c2b/compare/redial", "821d2c2b/compare/stale",
-		"ca5355ba/run", "ca5355ba/run/shrunk",
-		"ca5355ba/compare/failover", "ca5355ba/compare/refused", "ca5355ba/compare/resent",
-		"51a622b8/run", "51a622b8/run/shrunk", "51a622b8/compare/outage", "51a622b8/compare/staggered",
-		"7f16eeb2/compare/crash", "7f16eeb2/compare/frozen", "7f16eeb2/compare/partition", "7f16eeb2/compare/race",
-		"3066aaff/compare/catching-up", "3066aaff/compare/failover", "3066aaff/compare/pause", "3066aaff/held",
-		"006e92f2/compare/failover", "006e92f2/compare/reentry", "006e92f2/drift", "006e92f2/loss", "006e92f2/reboot",
-		"70aa7684/session",
-	} {
-		run, err := reports.ReadRun(filepath.Join("testdata", "stored", dir))
-		if err != nil {
-			t.Fatal(err)
-		}
-		verdicts := strings.Count(fixture(t, "stored/"+dir+"/verdict.json"), `"why":`)
-		events := strings.Count(fixture(t, "stored/"+dir+"/history.jsonl"), `"index":`)
-		if len(run.Verdicts) != verdicts || len(run.Timeline.Events) != events || run.Timeline.Ignored != nil {
-			t.Errorf("%s: read %d of %d verdicts and %d of %d events, ignored %v", dir, len(run.Verdicts), verdicts,
-				len(run.Timeline.Events), events, run.Timeline.Ignored)
-		}
-	}
-}
-
 func TestHugeFilesAreRefused(t *testing.T) {
 	huge := filepath.Join(t.TempDir(), "huge.jsonl")
 	if err := cmp.Or(os.WriteFile(huge, nil, 0o600), os.Truncate(huge, textfile.MaxHistory()+1)); err != nil {
@@ -286,7 +217,7 @@ func TestChangedHashOfTheSameVersionIsNondeterminism(t *testing.T) {
 
 // TestRealHistories checks histories that other projects recorded, which cannot be redistributed here.
 func TestRealHistories(t *testing.T) {
-	dir := cmp.Or(os.Getenv("PICKLOCK_HISTORIES"), os.Getenv("LOCKSTEP_HISTORIES"))
+	dir := os.Getenv("PICKLOCK_HISTORIES")
 	if dir == "" {
 		t.Skip("PICKLOCK_HISTORIES does not name a directory with the histories in testdata/README.md")
 	}

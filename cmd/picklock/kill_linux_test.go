@@ -106,7 +106,7 @@ func killedCommand(t *testing.T, dir string, args ...string) *exec.Cmd {
 
 // tellKilled runs the campaign to its end and returns what it tells, by format.
 func tellKilled(t *testing.T, dir string, args ...string) map[string][]byte {
-	args = append(args, "--format", "text,json=result.json,junit=junit.xml")
+	args = append(args, "--result-format", "text,json=result.json,junit=junit.xml")
 	process := killedCommand(t, dir, args...)
 	text, err := process.Output()
 	if code := process.ProcessState.ExitCode(); code != cli.ExitDiffers {

@@ -36,7 +36,7 @@ func TestMain(m *testing.M) {
 	if slices.Equal(os.Args[1:], []string{"worker"}) { // of a test that ran the command in its own process
 		os.Exit(command())
 	}
-	testscript.Main(m, map[string]func(){"picklock": main, "lockstep": main})
+	testscript.Main(m, map[string]func(){"picklock": main})
 }
 
 // TestScripts runs the scripts of testdata/script. Beside the commands of testscript they have
@@ -301,7 +301,7 @@ func TestInterruptAtOnce(t *testing.T) {
 	cancel()
 	var stdout, stderr strings.Builder
 	code := execute(ctx, []string{
-		"run", "dead-record", "--seeds", "1-20", "--format", "text,junit=junit.xml,json=result.json",
+		"run", "dead-record", "--seeds", "1-20", "--result-format", "text,junit=junit.xml,json=result.json",
 	}, streams{strings.NewReader(""), &stdout, &stderr})
 	if code != cli.ExitUnknown || stderr.Len() > 0 {
 		t.Errorf("the exit code is %d, want %d; it says %q", code, cli.ExitUnknown, stderr.String())

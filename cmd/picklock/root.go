@@ -100,11 +100,10 @@ func newRoot(std streams) *cobra.Command {
 			root.AddCommand(command)
 		}
 	}
-	for _, command := range append(aliases(), plots.NewHerd(), plots.NewStrategies(), source.NewWorker()) {
+	for _, command := range []*cobra.Command{plots.NewHerd(), plots.NewStrategies(), source.NewWorker()} {
 		command.Hidden = true
 		root.AddCommand(command)
 	}
-	acceptFormerFlags(root)
 	cli.RelaxDurations(root)
 	return root
 }

@@ -154,7 +154,7 @@ func killedCampaign(t *testing.T, picklock string, seeds int) bool {
 		}
 	}
 	run := []string{
-		"run", *which, "--seeds", "1-" + strconv.Itoa(seeds), "--format", "text,json=result.json,junit=junit.xml",
+		"run", *which, "--seeds", "1-" + strconv.Itoa(seeds), "--result-format", "text,json=result.json,junit=junit.xml",
 	}
 	f := &fleet{t: t, running: map[string]*os.Process{}}
 	defer f.end()

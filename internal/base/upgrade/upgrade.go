@@ -13,14 +13,6 @@ func Format(name string) string {
 	return name
 }
 
-// Guarantee returns the current name of a guarantee.
-func Guarantee(name string) string {
-	if name == "loss-told" {
-		return "notifies-loss"
-	}
-	return name
-}
-
 // RetiredProperty reports whether name was a property of lockstep that no scenario could violate. Scenarios and replay
 // files may still name it.
 func RetiredProperty(name string) bool {

@@ -16,7 +16,6 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/textfile"
-	"github.com/picklock-dev/picklock/internal/base/upgrade"
 )
 
 // Format is a file format for histories.
@@ -34,7 +33,7 @@ const (
 
 // ParseFormat looks a format up by name.
 func ParseFormat(name string) (Format, error) {
-	format := Format(upgrade.Format(strings.ToLower(name)))
+	format := Format(strings.ToLower(name))
 	if !slices.Contains([]Format{Auto, Picklock, EDN, JSON, AtlasDB, JepsenLog}, format) {
 		return "", fmt.Errorf("unknown format %q: want auto, picklock, edn, json, atlasdb or jepsen-log", name)
 	}

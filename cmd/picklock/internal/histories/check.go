@@ -18,18 +18,17 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/foreign"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/recorded"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
-	"github.com/picklock-dev/picklock/internal/base/upgrade"
 )
 
 // checkCommand is "check" with its flags.
 type checkCommand struct {
 	recorded.Checker
-	format                           foreign.Format
-	properties, guarantees, promises []string
-	refusals, values                 []string
-	model, output, trim, page        string
-	reading                          foreign.Reading
-	lease, unit                      time.Duration
+	format                    foreign.Format
+	properties, guarantees    []string
+	refusals, values          []string
+	model, output, trim, page string
+	reading                   foreign.Reading
+	lease, unit               time.Duration
 }
 
 // NewCheck makes the command check.
@@ -57,8 +56,6 @@ Exit codes, the first that applies to any file:
 	flags := cmd.Flags()
 	flags.StringSliceVar(&c.properties, "property", nil, "`properties` to check, with commas (default all)")
 	flags.StringSliceVar(&c.guarantees, "guarantee", nil, "`guarantees` of the lock: "+guaranteeNames)
-	flags.StringSliceVar(&c.promises, "promise", nil, "former name of --guarantee")
-	flags.Lookup("promise").Hidden = true
 	flags.StringVar(&c.model, "model", "", "`model` for linearizability, such as mutex, semaphore:3 or register")
 	flags.DurationVar(&c.lease, "lease", 0, "`time` after which a hold expires, if the file does not say")
 	flags.DurationVar(&c.LivenessBound, "liveness-bound", 0,
@@ -122,8 +119,8 @@ func (c *checkCommand) read(args []string) (err error) {
 		"reentrant": &g.Reentrant, "fenced": &g.Fenced, "leased": &g.Leased, "renewed": &g.Renewed, "fair": &g.Fair,
 		"notifies-loss": &g.NotifiesLoss,
 	}
-	for _, name := range slices.Concat(c.guarantees, c.promises) {
-		guaranteed := guarantees[upgrade.Guarantee(strings.ToLower(strings.TrimSpace(name)))]
+	for _, name := range c.guarantees {
+		guaranteed := guarantees[strings.ToLower(strings.TrimSpace(name))]
 		if guaranteed == nil {
 			return cli.Usage("--guarantee %q: want %s", name, guaranteeNames)
 		}

@@ -11,7 +11,6 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/foreign"
 	"github.com/picklock-dev/picklock/internal/base/disk"
-	"github.com/picklock-dev/picklock/internal/base/upgrade"
 )
 
 // convertCommand is "convert" with its flags.
@@ -45,7 +44,7 @@ convert lists the header fields that are lost.`,
 }
 
 func (c *convertCommand) run(cmd *cobra.Command, args []string) error {
-	to := upgrade.Format(strings.ToLower(c.to))
+	to := strings.ToLower(c.to)
 	write := historyWriters[to]
 	if write == nil {
 		return cli.Usage("--to %q: want picklock, edn, json or csv", c.to)

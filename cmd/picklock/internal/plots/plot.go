@@ -105,7 +105,7 @@ func (p *plotCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	out := cmd.OutOrStdout()
 	drawn, err := p.figures.draw(out, folder, p.kinds, func(kind string) (*chart.Figure, error) {
-		return chart.DrawPlot(cmp.Or(plotAliases[kind], kind), samples...)
+		return chart.DrawPlot(kind, samples...)
 	})
 	if err != nil {
 		return err
@@ -151,7 +151,7 @@ func (p *plotCommand) kindsAmong(cmd *cobra.Command, all []string) (kinds []stri
 	}
 	for kind := range strings.SplitSeq(strings.Join(p.kinds, ","), ",") {
 		kind = strings.TrimSpace(kind)
-		if !slices.Contains(all, kind) && !slices.Contains(all, plotAliases[kind]) {
+		if !slices.Contains(all, kind) {
 			return nil, cli.Usage("--kind %q: want one of %s", kind, strings.Join(all, ", "))
 		}
 		kinds = append(kinds, kind)
@@ -211,6 +211,3 @@ func readSample(cmd *cobra.Command, source string) (chart.Sample, error) {
 	}
 	return sample, nil
 }
-
-// plotAliases maps old names of plots to current ones.
-var plotAliases = map[string]string{"hand-over": "handoff"}

@@ -65,10 +65,10 @@ error, and exits when the input ends.`,
 			case to != "":
 				return f.relay(cmd, to)
 			case f.record == "":
-				server, err := servers.NewRedis(f.clients, options, TellFault(cmd))
+				server, err := servers.NewRedis(f.clients, options, tellFault(cmd))
 				return f.serve(cmd, server, nil, err)
 			}
-			server, recording, err := runner.RecordRedisWith(f.lock, f.clients, options, TellFault(cmd))
+			server, recording, err := runner.RecordRedisWith(f.lock, f.clients, options, tellFault(cmd))
 			return f.serve(cmd, server, recording, err)
 		},
 	}
@@ -95,7 +95,7 @@ ends.`,
 				return cli.Usage("--tick %v: want 1ms to 1h", tick)
 			}
 			settings := zookeeper.Settings{Tick: tick}
-			server, recording, err := runner.RecordZooKeeper(f.lock, f.clients, settings, TellFault(cmd))
+			server, recording, err := runner.RecordZooKeeper(f.lock, f.clients, settings, tellFault(cmd))
 			return f.serve(cmd, server, recording, err)
 		},
 	}
@@ -158,7 +158,7 @@ func (f *serverFlags) relay(cmd *cobra.Command, to string) error {
 		return cli.Usage("--to %s: %w", to, cli.Cause(err))
 	}
 	_ = probe.Close()
-	server, err := servers.NewRelay(f.clients, to, TellFault(cmd))
+	server, err := servers.NewRelay(f.clients, to, tellFault(cmd))
 	return f.serve(cmd, server, nil, err)
 }
 
@@ -225,8 +225,8 @@ func (f *serverFlags) write(recording *runner.Recording) error {
 	return nil
 }
 
-// TellFault says on the standard error what has been injected.
-func TellFault(cmd *cobra.Command) servers.Struck {
+// tellFault says on the standard error what has been injected.
+func tellFault(cmd *cobra.Command) servers.Struck {
 	return func(fault faults.Fault, machine string) {
 		who, what := fault.Describe(machine)
 		fmt.Fprintf(cmd.ErrOrStderr(), "%s: %s\n", who, what)

@@ -71,7 +71,7 @@ func (f *guestFlags) check(p *locktest.Package) error {
 	case !isGuest && len(words) > 0:
 		return cli.Usage("%s needs --in and a file that is not Go", words[0])
 	case isGuest && !p.Clocks:
-		return cli.Usage("--machine-clocks is for Go packages; other languages always have simulated clocks")
+		return cli.Usage("--build plain is for Go packages; other languages always have simulated clocks")
 	}
 	return nil
 }

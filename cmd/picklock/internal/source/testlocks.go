@@ -43,12 +43,10 @@ type LockSource struct {
 func TakesPackage(newCommand func(*LockSource) *cobra.Command) *cobra.Command {
 	in := &LockSource{}
 	cmd := newCommand(in)
-	p := &locktest.Package{Debug: cmd.Name() == "debug"}
+	p := &locktest.Package{Clocks: true, Debug: cmd.Name() == "debug"}
 	cli.Parse(cmd, &p.Clocks, "build",
 		"with --in, the `build` of a Go lock: instrumented, with simulated clocks in package "+
 			"time and deterministic goroutines, or plain (default instrumented)", readBuild)
-	cmd.Flags().BoolVar(&p.Clocks, "machine-clocks", true, "former name of --build")
-	cmd.Flags().Lookup("machine-clocks").Hidden = true
 	cmd.Flags().StringVar(&p.Name, "in", "",
 		"test the locks of this Go `package` (see picklock.Test), or of this file in another language")
 	var guests guestFlags
@@ -58,7 +56,7 @@ func TakesPackage(newCommand func(*LockSource) *cobra.Command) *cobra.Command {
 		if err := guests.check(p); err != nil {
 			return err
 		}
-		chosen := cmd.Flags().Changed("build") || cmd.Flags().Changed("machine-clocks")
+		chosen := cmd.Flags().Changed("build")
 		if !cmd.Flags().Changed("in") && chosen {
 			return cli.Usage("--build needs --in")
 		} else if !cmd.Flags().Changed("in") {

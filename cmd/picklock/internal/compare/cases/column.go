@@ -18,7 +18,7 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
-//go:embed columns/*.yaml retired/*.yaml
+//go:embed columns/*.yaml
 var files embed.FS
 
 // Prefix tells the built-in columns from other scenarios of the same name.

@@ -39,7 +39,7 @@ func File(word string) ([]byte, error) {
 	for _, f := range forms {
 		names = append(names, f.name.Value)
 	}
-	for _, f := range slices.Concat(forms, retiredForms(column)) {
+	for _, f := range forms {
 		if d := f.findDraw(name); d != nil {
 			settings := fmt.Appendf(nil, "heal: %s\n%s", d.heal, without(text, "heal"))
 			if n := d.past.idleConnections; n > 0 {
@@ -59,19 +59,6 @@ func File(word string) ([]byte, error) {
 	}
 	return nil, cli.Usage("%s has no case %q: want one that the page of compare lists; its forms are %s", column, name,
 		strings.Join(append(names, mixed), ", "))
-}
-
-// retiredForms are those that a column had in an earlier release.
-func retiredForms(column string) []form {
-	text, err := files.ReadFile("retired/" + column + ".yaml")
-	if err != nil {
-		return nil
-	}
-	forms, err := readForms(text)
-	if err != nil {
-		panic(err) // the tests read every one
-	}
-	return forms
 }
 
 // forCase leaves out the faults of the form if the case is a control.

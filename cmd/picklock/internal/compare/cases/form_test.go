@@ -145,29 +145,13 @@ func TestWrongDrawnNames(t *testing.T) {
 	}
 }
 
-func TestCasesOfRetiredFormsKeepTheirNames(t *testing.T) {
-	for name, delay := range map[string]string{
-		"reply-in-time/first/acquire-1": "0.7", "reply-before-timeout/acquire-1": "0.25", "overtaken/acquire-2": "0.75",
-	} {
-		text, err := File("slow-request/" + name)
-		if err != nil || !strings.Contains(string(text), " by "+delay+" leases") {
-			t.Errorf("%s: %v\n%s", name, err, text)
-		}
-	}
-}
-
 func TestPowerLossOfAZooKeeperLeaderIsSilent(t *testing.T) {
-	for name, want := range map[string]struct {
-		faults      int
-		syncTimeout time.Duration
-	}{"leader-power-loss": {1, 10 * time.Second}, "power-loss": {2, 0}} { // the retired form also fails over
-		text, err := File("failover/" + name + "/waiter/work")
-		if err != nil {
-			t.Fatal(err)
-		}
-		s, err := scenarios.ParseFor("file", text, impl.Entry{Backend: scenarios.ZooKeeperMachine}, 1, time.Second)
-		if err != nil || len(s.Faults) != want.faults || s.SyncTimeout != want.syncTimeout {
-			t.Errorf("%s: %v\n%s", name, err, text)
-		}
+	text, err := File("failover/leader-power-loss/waiter/work")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := scenarios.ParseFor("file", text, impl.Entry{Backend: scenarios.ZooKeeperMachine}, 1, time.Second)
+	if err != nil || len(s.Faults) != 1 || s.SyncTimeout != 10*time.Second {
+		t.Errorf("%v\n%s", err, text)
 	}
 }
