@@ -12,9 +12,6 @@ linters:
   exclusions:
     # These predate the check too. Their module has moved, which a diff within the module does not show.
     paths: &moved ['internal/dev/lint/(lint_test|main|rules)\.go$']
-    rules:
-      # It checks that the deprecated import paths still compile.
-      - {path: 'gates/imports_test\.go$', linters: [staticcheck], text: SA1019}
 
 formatters:
   enable: [gofumpt]
