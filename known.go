@@ -14,7 +14,7 @@ type Defect struct {
 	// Name is that of a defect, such as "overlap/deleted/release", or of a warning, such as "busy-waiting".
 	Name string
 	// Seeds is how many of the suite's default seeds show it. The test fails if more than 2*Seeds+5 do, or if
-	// Seeds is at least 10 and none does any more. Scenarios that were added to the suite later, such as extremes, are
+	// Seeds is at least 10 and none does any more. The enumerated cases and some scenarios, such as extremes, are
 	// not counted. Zero is for a defect that only other seeds show.
 	Seeds int
 	// Reason says why it is accepted, and must not be empty.
@@ -23,8 +23,7 @@ type Defect struct {
 	// They are separated by semicolons, as in "Lock: SET; TryLock: SET". If it is empty, the name alone decides.
 	Signatures string
 	// Needs is the least that a run needs to show the defect: "no fault", "a fault" or "a severe fault". The test fails
-	// if an enumerated case shows it with less. It is empty for a warning, and in the entries of earlier releases, which
-	// also accept the defects that had their name then.
+	// if an enumerated case shows it with less. If it is empty, any run may show the defect. A warning has none.
 	Needs string
 }
 

@@ -7,7 +7,6 @@ type KnownDefect struct {
 	Reason string
 	// Signatures limits the entry to these signatures, separated by semicolons; "" = any.
 	Signatures string `json:",omitempty"`
-	// Needs is the least that a run needs to show it: "no fault", "a fault" or "a severe fault". It is "" for a
-	// warning, and in the entries of earlier releases.
+	// Needs is the least that a run needs to show it: "no fault", "a fault" or "a severe fault". "" = no limit.
 	Needs string `json:",omitempty"`
 }

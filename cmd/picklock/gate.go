@@ -113,8 +113,7 @@ func (r *reporter) rerun(row *campaign.Row, reason campaign.Reason) string {
 	if row.Transport != runner.Direct {
 		words = append(words, "--transport", string(row.Transport))
 	}
-	own, _ := row.Locks.Lookup(row.Implementation) // the command has no baseline
-	if in.Pkg != nil && (!row.Oversleep || row.Sparing && len(own.Known) == 0) && row.Scenario.Source == "" {
+	if in.Pkg != nil && !row.Oversleep && row.Scenario.Source == "" {
 		words = append(words, "--oversleep=false")
 	}
 	if reason.Conclusion == campaign.NotDeterministic {

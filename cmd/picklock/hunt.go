@@ -199,7 +199,6 @@ func (h *huntCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Cam
 		Implementations: []string{lock}, Seeds: h.flags.Seeds, Transport: h.flags.Transport, Workers: h.flags.Workers,
 		Locks: h.flags.In.Locks, Oversleep: h.flags.Oversleep, Brief: h.flags.Oversleep,
 	}
-	c.SpareEarlierGates(nil)
 	if len(args) == 0 {
 		for _, flag := range []string{"property", "find", "strategy"} {
 			if cmd.Flags().Changed(flag) {

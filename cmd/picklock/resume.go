@@ -17,7 +17,6 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
-	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/reports/index"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -59,12 +58,12 @@ func (r *runCommand) attachJournal(
 		if r.next {
 			c.Seeds = stored.Seeds // chosen when the campaign started
 		}
-		if c.Brief = stored.Brief; !cmd.Flags().Changed("oversleep") {
-			c.Oversleep, c.Sparing = stored.Oversleep, stored.Sparing
+		if !cmd.Flags().Changed("oversleep") {
+			c.Oversleep, c.Brief = stored.Oversleep, stored.Brief
 		}
 		asked := *c
-		followsBuild := len(args) == 0 && journal.Build() != build && wereDefaults(stored.Scenarios, c.Scenarios)
-		if followsBuild { // a new build can have further default scenarios
+		followsBuild := journal.Build() != build && slices.EqualFunc(stored.Scenarios, c.Scenarios, sameWord)
+		if followsBuild { // the campaign starts again, so the text of a scenario may have changed
 			asked.Scenarios, asked.Only = stored.Scenarios, stored.Only
 		}
 		if err := journal.Fits(&asked, journal.Build()); err != nil {
@@ -82,16 +81,7 @@ func (r *runCommand) attachJournal(
 	return stored, journal.Resume()
 }
 
-// wereDefaults reports whether the stored scenarios are the default ones, less those that later releases have added.
-func wereDefaults(stored, defaults []*scenarios.Scenario) bool {
-	suites := accepted.Suites()
-	has := suites[len(suites)-1]
-	return slices.ContainsFunc(suites, func(had func(string) bool) bool {
-		isLater := func(s *scenarios.Scenario) bool { return has(s.Word()) && !had(s.Word()) }
-		former := slices.DeleteFunc(slices.Clone(defaults), isLater)
-		return slices.EqualFunc(stored, former, func(a, b *scenarios.Scenario) bool { return a.Word() == b.Word() })
-	})
-}
+func sameWord(a, b *scenarios.Scenario) bool { return a.Word() == b.Word() }
 
 // stored is the campaign of --in that --resume continues if the command line names none; otherwise nil. attachJournal
 // reports a journal that cannot be read.

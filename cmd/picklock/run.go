@@ -94,9 +94,6 @@ func (r *runCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	if r.newBaseline == "" { // a new one has signatures
-		c.SpareEarlierGates(r.baseline)
-	}
 	cases, err := r.regressionCases(cmd, c.Implementations)
 	if err != nil {
 		return err

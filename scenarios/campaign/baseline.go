@@ -13,7 +13,6 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/document"
 	"github.com/picklock-dev/picklock/internal/explain/passing"
 	"github.com/picklock-dev/picklock/scenarios"
-	"github.com/picklock-dev/picklock/scenarios/internal/sampling"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
@@ -37,24 +36,17 @@ type KnownViolation struct {
 	place                    string // file:line:column
 }
 
-// ReadBaseline reads a baseline file.
-func ReadBaseline(name string) (*Baseline, error) { return ReadBaselineFor(nil, name) }
-
 // ReadBaselineFor reads a baseline file that names these locks.
 func ReadBaselineFor(locks *runner.Locks, name string) (*Baseline, error) {
 	source, err := document.Read(name, "baseline")
 	if err != nil {
 		return nil, err
 	}
-	return parseBaseline(locks, name, source)
+	return ParseBaseline(locks, name, source)
 }
 
-// ParseBaseline parses a baseline. An error starts with file, line and column.
-func ParseBaseline(name string, source []byte) (*Baseline, error) {
-	return parseBaseline(nil, name, source)
-}
-
-func parseBaseline(locks *runner.Locks, name string, source []byte) (*Baseline, error) {
+// ParseBaseline parses a baseline that names these locks. An error starts with file, line and column.
+func ParseBaseline(locks *runner.Locks, name string, source []byte) (*Baseline, error) {
 	var d struct {
 		Known   []baselineEntry
 		Defects []defectEntry
@@ -200,11 +192,6 @@ func (b *Baseline) narrowed(rows []*Row, kept []KnownViolation) (narrow []KnownV
 
 func (row *Row) complete() bool { return row.Ran > 0 && row.Ran == row.Seeds.Len() }
 
-func (row *Row) isHalved() bool {
-	return sampling.Halved(row.Scenario.Word()) && ofTest(row.Locks, row.Implementation) &&
-		slices.Equal(row.Seeds, row.Scenario.DefaultSeeds(row.Expectation))
-}
-
 // Shows reports whether any seed of the row had a bug pattern, a violation of a property, or Leaks.
 func (row *Row) Shows(what string) bool {
 	if what == string(Leaks) {
@@ -251,7 +238,6 @@ func (j *judging) staleEntries() {
 	for _, k := range j.row.Known {
 		switch {
 		case j.row.Shows(k.What):
-		case j.row.complete() && j.row.isHalved(): // an earlier release may have seen it in the other half
 		case j.row.complete():
 			j.add(Unexpected, KindPass, j.row.Seeds, "%s is listed in the baseline (%s) but did not occur in %d seeds: "+
 				"remove the entry if it is fixed", k.What, k.place, j.row.Ran)

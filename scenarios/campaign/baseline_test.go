@@ -28,7 +28,7 @@ func TestBaselineReadsBack(t *testing.T) {
 				Scenario: strings.Repeat("s", i+1), Implementation: "redis/setnx-px!token-reused", What: "liveness", Reason: reason,
 			})
 		}
-		got, err := ParseBaseline("known.yaml", []byte(want.String()))
+		got, err := ParseBaseline(nil, "known.yaml", []byte(want.String()))
 		if err != nil {
 			t.Fatalf("%v:\n%s", err, want)
 		}
@@ -105,38 +105,15 @@ func FuzzBaseline(f *testing.F) {
 	f.Add("defects:\n  - {implementation: redis/getset, name: stuck/unknown/x, seeds: 3, in: a 1-9, reason: x}\n")
 	f.Add("known:\n  - scenario: [\n")
 	f.Fuzz(func(t *testing.T, text string) {
-		b, err := ParseBaseline("b.yaml", []byte(text))
+		b, err := ParseBaseline(nil, "b.yaml", []byte(text))
 		if err != nil {
 			if strings.Contains(err.Error(), "\n") || !strings.HasPrefix(err.Error(), "b.yaml:") {
 				t.Errorf("the error is %q", err)
 			}
 			return
 		}
-		if _, err := ParseBaseline("b.yaml", []byte(b.String())); err != nil {
+		if _, err := ParseBaseline(nil, "b.yaml", []byte(b.String())); err != nil {
 			t.Errorf("what it writes is not read: %v\n%s", err, b)
 		}
 	})
-}
-
-func TestEntryOfAHalvedScenario(t *testing.T) {
-	for _, c := range []struct {
-		scenario, lock string
-		seeds          int
-		want           Conclusion
-	}{
-		{"handoff", "mine", 10, AsExpected},
-		{"handoff", "mine", 20, Unexpected},
-		{"handoff", "redis/getset", 10, Unexpected},
-		{"contention", "mine", 10, Unexpected},
-	} {
-		r := &Row{
-			Scenario: &scenarios.Scenario{Name: c.scenario, Seeds: 10}, Implementation: c.lock,
-			Seeds: scenarios.SeedsUpTo(c.seeds),
-			Tally: Tally{Ran: c.seeds, Properties: []tally.Property{{Property: checker.MutualExclusion, Holds: c.seeds}}},
-		}
-		r.Rejudge(&Baseline{Known: []KnownViolation{{Scenario: c.scenario, Implementation: c.lock, What: "liveness"}}})
-		if r.Judgement.Conclusion != c.want {
-			t.Errorf("%+v: %v", c, r.Judgement)
-		}
-	}
 }

@@ -43,8 +43,6 @@ type Campaign struct {
 	Oversleep bool
 	// Brief makes the runs that oversleep brief, see runner.Oversleep.
 	Brief bool
-	// Sparing names the locks that oversleep only sparingly, see SpareEarlierGates.
-	Sparing []string
 	// Twice runs every seed twice. Without it the first seed of a row is run again, and every seed that is reported.
 	Twice bool
 	// Enough ends the campaign early: once it is closed no further block is begun. Where there is one the rows take turns,
@@ -130,8 +128,8 @@ type Row struct {
 	// FailOn is that of the campaign.
 	FailOn severity.Level `json:",omitempty"`
 
-	// Oversleep says that its seeds are run as runner.OversleepOf says, and Sparing that they do so sparingly.
-	Oversleep, Sparing bool `json:",omitempty"`
+	// Oversleep says that its seeds are run as runner.OversleepOf says.
+	Oversleep bool `json:",omitempty"`
 	// Brief is that of the campaign.
 	Brief bool `json:",omitempty"`
 
@@ -150,7 +148,7 @@ func (row *Row) Setup(seed uint64) runner.Setup {
 	return runner.Setup{
 		Scenario: row.Scenario, Implementation: row.Implementation, Locks: row.Locks, Seed: seed,
 		Transport: row.Transport, Strategy: row.Strategy,
-		Oversleep: oversleepOf(row.Scenario, seed, row.Oversleep, row.Sparing, row.Brief),
+		Oversleep: oversleepOf(row.Scenario, seed, row.Oversleep, row.Brief),
 		// The results say how the seeds ran, also if they come from a journal with another baseline or release.
 		WholeFlood: row.CutShort.Seeds == 0 && (row.WholeFlood || row.complete()),
 	}
@@ -223,7 +221,7 @@ func (c *Campaign) rows() ([]*Row, error) {
 				Strategy: cmp.Or(c.Strategy, s.Strategy, strategy.Uniform),
 				Shard:    c.Shard, Known: c.Baseline.of(s, name), Locks: c.Locks,
 				Oversleep: c.Oversleep && s.Word() == s.Name, // a file of the user goes by its path
-				Sparing:   slices.Contains(c.Sparing, name), Brief: c.Brief, FailOn: c.FailOn,
+				Brief:     c.Brief, FailOn: c.FailOn,
 			}
 			row.Accepted = c.Baseline.acceptedFor(row)
 			strict, err := c.strictFor(name)
@@ -383,7 +381,7 @@ func (r *underway) next() (task, bool) {
 	t := task{
 		Row: row.number, Place: row.cursor, Scenario: string(row.Scenario.Text), Implementation: row.Implementation,
 		Transport: r.Transport, Strategies: r.Strategies, Seeds: row.Seeds.Part(first, first+size),
-		Twice: r.Twice || row.cursor == r.checked(row), Until: r.Until, Oversleep: row.Oversleep, Sparing: row.Sparing,
+		Twice: r.Twice || row.cursor == r.checked(row), Until: r.Until, Oversleep: row.Oversleep,
 		Brief: row.Brief, FailOn: row.FailOn, WholeFlood: row.WholeFlood,
 	}
 	if r.Until == nil || slices.Equal(r.Until, []runner.Wanted{{}}) { // a search for one violation takes it by any name

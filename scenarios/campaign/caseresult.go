@@ -1,11 +1,6 @@
 package campaign
 
-import (
-	"slices"
-
-	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/scenarios/internal/plan"
-)
+import "slices"
 
 // CaseResult is the result of an enumerated case in its first seed. Later seeds repeat it with other timing.
 type CaseResult struct {
@@ -23,9 +18,7 @@ func (row *rowRun) noteCase(place int, t *Tally) {
 		return
 	}
 	result := CaseResult{Passed: len(t.Cases) == 1 && t.Cases[0].Reached > 0 && t.Cases[0].Violated == 0}
-	// A record can be older than the check for skipped periods, unless it has a case that came with that check.
-	beginsPeriod := len(t.Cases) == 1 && plan.BeginsPeriod(t.Cases[0].Role)
-	canRegress := func(d Defect) bool { return d.Property != Leaks && (d.Property != checker.EveryPeriod || beginsPeriod) }
+	canRegress := func(d Defect) bool { return d.Property != Leaks }
 	if i := slices.IndexFunc(t.Defects, canRegress); i >= 0 {
 		result = CaseResult{Defect: new(t.Defects[i])}
 	}

@@ -54,8 +54,8 @@ func findingsOf(one *Tally) string {
 	for _, d := range one.variants() {
 		level := d.Severity.Level()
 		d.Severity.Delay, d.Severity.Length = 0, 0
-		text = fmt.Appendln(text, d.Name, d.Signature, d.FormerSignature, d.Aliases, d.Source, d.Needs, d.Injected,
-			level, d.Severity, d.Clues, d.Properties)
+		text = fmt.Appendln(text, d.Name, d.Signature, d.Source, d.Needs, d.Injected, level, d.Severity, d.Clues,
+			d.Properties)
 	}
 	for _, w := range one.Warnings {
 		text = fmt.Appendln(text, w.Name)

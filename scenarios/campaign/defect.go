@@ -21,24 +21,17 @@ type Defect struct {
 	Name   string `json:"name"`
 	About  string `json:"about"`
 	Source string `json:"source,omitempty"` // such as lock.go:34
-	// Signature tells apart the bugs that share a name. In results of earlier releases it is "" if no call is blamed.
+	// Signature tells apart the bugs that share a name.
 	Signature string `json:"signature,omitempty"`
-	// FormerSignature is the one that 4511a4a1 gave it, or "none", if that was a different one.
-	FormerSignature string `json:"former_signature,omitempty"`
 	// Needs classifies the faults that reached the violation, as in [impl.KnownDefect], and Injected all faults of the
-	// run. Results of earlier releases lack Injected, or both.
+	// run.
 	Needs    string `json:"needs,omitempty"`
 	Injected string `json:"injected,omitempty"`
-	// Severity says how bad the run is, and Clues which repair it needs. Results of earlier releases lack them.
+	// Severity says how bad the run is, and Clues which repair it needs.
 	Severity severity.Severity `json:"severity,omitzero"`
 	Clues    repair.Clues      `json:"clues,omitzero"`
 	// Fix is the advice that fits the facts of the run. It is "" if the run left no evidence.
 	Fix string `json:"fix,omitempty"`
-	// Aliases has the names that earlier releases can have given such a seed, as "RELEASE:NAME" with spaces between them.
-	// Formerly is the first that fits 0f9f2e40, and Previously the first that fits 136acdfb.
-	Aliases    string `json:"aliases,omitempty"`
-	Formerly   string `json:"formerly,omitempty"`
-	Previously string `json:"previously,omitempty"`
 	tally.First
 	Hash     uint64           `json:"hash,omitempty"`
 	Property checker.Property `json:"property"`        // whose violation gave the name
@@ -47,7 +40,7 @@ type Defect struct {
 	Seeds int `json:"seeds"`
 	// Properties are all that these seeds violate against the scenario's expectation.
 	Properties []checker.Property `json:"properties"`
-	// Variants divides the seeds, in the order of their first ones. Results of earlier releases have none.
+	// Variants divides the seeds, in the order of their first ones.
 	// A seed that leaks goroutines at several sites counts for the variant of each.
 	Variants []Variant `json:"variants,omitempty"`
 }
@@ -55,8 +48,7 @@ type Defect struct {
 func newDefect(d cause.Defect, seed uint64, p checker.Property) Defect {
 	return Defect{
 		Name: d.Name, About: d.About, Source: d.Site(), First: tally.First{Seed: seed}, Property: p, Seeds: 1,
-		Properties: []checker.Property{p}, Signature: d.Signature, Formerly: d.Formerly, Previously: d.Previously,
-		FormerSignature: d.FormerSignature, Aliases: d.Aliases, Needs: accepted.NeedsUnknown,
+		Properties: []checker.Property{p}, Signature: d.Signature, Needs: accepted.NeedsUnknown,
 	}.withVariant()
 }
 
@@ -119,34 +111,23 @@ func (row *Row) Defect(name string) Defect {
 		return row.Defects[i]
 	}
 	if w := row.Showing(scenarios.Warning(name)); accepted.IsWarning(name) && len(w.First) > 0 {
-		return Defect{Name: name, About: w.First[0].Text, First: tally.First{Seed: w.First[0].Seed}, Seeds: w.Seeds}
+		first := w.First[0]
+		return Defect{Name: name, About: first.Text, First: tally.First{Seed: first.Seed}, Seeds: w.Seeds}.withVariant()
 	}
 	return Defect{Name: name}
 }
 
-// Accepts reports whether the lock or the baseline accepts a defect or a warning.
+// Accepts reports whether the lock or the baseline has an entry for a defect or a warning. Counts and
+// signatures can be compared only over all rows of the lock.
 func (row *Row) Accepts(name string) bool {
 	return slices.ContainsFunc(row.Accepted, func(k KnownDefect) bool { return k.Name == name })
 }
-
-// AcceptsVariant reports whether an entry has the name of a defect's first seed, or its former name. Counts and
-// signatures can be compared only over all rows of the lock.
-func (row *Row) AcceptsVariant(d Defect) bool { return anyNames(row.entries(), d) }
 
 func (row *Row) entries() (all []impl.KnownDefect) {
 	for _, k := range row.Accepted {
 		all = append(all, k.KnownDefect)
 	}
 	return all
-}
-
-func anyNames(entries []impl.KnownDefect, d Defect) bool {
-	seed := cause.Defect{
-		Name: d.Name, Signature: d.Signature, Aliases: d.Aliases, Formerly: d.Formerly, Previously: d.Previously,
-	}
-	return slices.ContainsFunc(entries, func(k impl.KnownDefect) bool {
-		return accepted.Match(k, seed) != accepted.OtherName
-	})
 }
 
 // variants lists those of all defects.
@@ -164,7 +145,7 @@ func (row *Row) unaccepted(p checker.Property) (names []string, excused bool) {
 		if d.Crash != "" || !slices.Contains(d.Properties, p) {
 			continue
 		}
-		if excused = true; !row.AcceptsVariant(d) && !row.Waives(d) && !slices.Contains(names, d.Name) {
+		if excused = true; !row.Accepts(d.Name) && !row.Waives(d) && !slices.Contains(names, d.Name) {
 			names = append(names, d.Name)
 		}
 	}
@@ -176,7 +157,7 @@ func (row *Row) unaccepted(p checker.Property) (names []string, excused bool) {
 func (row *Row) UnacceptedCrashes() (crashes []Defect) {
 	named := false
 	for _, d := range row.Defects {
-		if named = named || d.Crash != ""; d.Crash != "" && !row.AcceptsVariant(d) {
+		if named = named || d.Crash != ""; d.Crash != "" && !row.Accepts(d.Name) {
 			crashes = append(crashes, d)
 		}
 	}

@@ -91,7 +91,7 @@ func TestNamesakesHaveEntriesOfTheirOwn(t *testing.T) {
 	for _, row := range rows {
 		row.Rejudge(shared)
 	}
-	written, err := ParseBaseline("b.yaml", []byte(shared.Updated(rows, "new").String()))
+	written, err := ParseBaseline(nil, "b.yaml", []byte(shared.Updated(rows, "new").String()))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -115,7 +115,7 @@ func TestBadDefectEntries(t *testing.T) {
 		strings.Replace(good, "}", ", signatures: [x]}", 1): "b.yaml:1:95: want a word",
 		good + ", " + good:                                  "b.yaml:1:121: redis/getset, busy-waiting is listed twice",
 	} {
-		_, err := ParseBaseline("b.yaml", []byte("defects: ["+entry+"]\n"))
+		_, err := ParseBaseline(nil, "b.yaml", []byte("defects: ["+entry+"]\n"))
 		if !strings.HasPrefix(fmt.Sprint(err), want) {
 			t.Errorf("%s: got %v, want %s", entry, err, want)
 		}

@@ -64,34 +64,6 @@ func (row *Row) DefaultSeeds() scenarios.Seeds {
 	return seeds
 }
 
-// IsLateCase reports whether a default seed is one that an earlier release's limit on enumerated cases left out.
-func (row *Row) IsLateCase(seed uint64) bool {
-	e := row.enumeration()
-	if e == nil || !slices.Equal(row.Seeds, row.DefaultSeeds()) {
-		return false
-	}
-	if s := row.Scenario; s.Word() != s.Name { // the user's file has had its own limit in each release
-		return seed > uint64(s.Seeds)
-	}
-	return !e.RanInEachRelease(seed)
-}
-
-// OnlyLateCasesShow reports whether IsLateCase holds for all cases of a variant that Defect.Split has returned. Its
-// first seed alone does not tell, since 70aa7684 left out some cases between those that it ran.
-func (row *Row) OnlyLateCasesShow(variant Defect) bool {
-	if !row.IsLateCase(variant.Seed) {
-		return false
-	}
-	for seed, result := range row.FirstPass { // order-free: any such case decides
-		d := result.Defect
-		isSame := d != nil && d.Name == variant.Name && d.Signature == variant.Signature && d.Needs == variant.Needs
-		if isSame && seed <= plan.FormerLimit && !row.IsLateCase(seed) {
-			return false
-		}
-	}
-	return true
-}
-
 // Gaps lists the steps and disturbances that have no result among the row's Cases.
 func (row *Row) Gaps() []gap.Gap {
 	e := row.enumeration()

@@ -79,7 +79,6 @@ type journalDocument struct {
 	Twice           bool              `json:"twice,omitempty"`
 	Oversleep       bool              `json:"oversleep,omitempty"`
 	Brief           bool              `json:"brief,omitempty"`
-	Sparing         []string          `json:"sparing,omitempty"`
 	Only            [][]string        `json:"only,omitempty"` // Campaign.Only of each scenario
 	Surveys         surveys           `json:"surveys,omitempty"`
 }
@@ -99,30 +98,12 @@ func (s journalScenario) parse() (*scenarios.Scenario, error) {
 	return scenarios.Parse(name, []byte(s.Text))
 }
 
-// same ignores the descriptions of a built-in scenario, which a later release may have reworded, the key "aim",
-// which it may have added, and the default seeds.
-func (s journalScenario) same(other journalScenario) bool {
-	return s == other || s.Own == other.Own && s.Word == other.Word && s.withoutProse() == other.withoutProse()
-}
-
-func (s journalScenario) withoutProse() string {
-	scenario, err := s.parse()
-	if err != nil || s.Own && s.Word != scenario.Name { // one of the suite is Own too, but its word is no path
-		return s.Text
-	}
-	scenario.About, scenario.Aim, scenario.Seeds = "", false, 1
-	for i := range scenario.Implementations {
-		scenario.Implementations[i].Why = ""
-	}
-	return string(scenario.YAML())
-}
-
 // documentOf is what a campaign's journal says of it.
 func documentOf(c *Campaign, b Build) journalDocument {
 	d := journalDocument{
 		Schema: journalSchema, Build: b, Implementations: c.Implementations, Seeds: c.Seeds.String(),
 		Shard: c.Shard, Transport: c.Transport, Strategy: c.Strategy, Twice: c.Twice, Oversleep: c.Oversleep,
-		Sparing: c.Sparing, Brief: c.Brief,
+		Brief: c.Brief,
 	}
 	for _, s := range c.Scenarios {
 		d.Scenarios = append(d.Scenarios, journalScenario{s.Word(), s.Source != "", string(s.Text)})
@@ -187,7 +168,8 @@ func ReadJournal(dir string) (*Journal, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := decode(text, &j.document); err != nil {
+	j.document, err = decodeDocument(text)
+	if err != nil {
 		return nil, fmt.Errorf("%s: %w; start a new campaign", name, err)
 	}
 	if j.document.Schema != journalSchema && j.document.Schema != journalSchemaV1 {
@@ -238,8 +220,8 @@ func (j *Journal) readResults() error {
 }
 
 func (j *Journal) readBlock(line []byte) error {
-	var b block
-	if err := decode(line, &b); err != nil {
+	b, err := decodeBlock(line)
+	if err != nil {
 		return err
 	} else if b.Ran < 1 {
 		return errors.New("the block has no seed")
@@ -341,7 +323,7 @@ func (j *Journal) Campaign() (*Campaign, error) {
 	d := &j.document
 	c := &Campaign{
 		Implementations: d.Implementations, Transport: d.Transport, Strategy: d.Strategy, Twice: d.Twice, Journal: j,
-		Shard: d.Shard, Oversleep: d.Oversleep, Sparing: d.Sparing, Brief: d.Brief,
+		Shard: d.Shard, Oversleep: d.Oversleep, Brief: d.Brief,
 		Only: map[*scenarios.Scenario][]string{},
 	}
 	var err error
@@ -378,8 +360,7 @@ func (d journalDocument) fits(other journalDocument) error {
 		return differ("the versions of picklock", d.Build.Version, other.Build.Version)
 	case d.Build.Sum != other.Build.Sum:
 		return errors.New("it was started by another build, whose results could differ")
-	case !slices.EqualFunc(d.Scenarios, other.Scenarios, journalScenario.same),
-		!slices.EqualFunc(d.Only, other.Only, slices.Equal):
+	case !slices.Equal(d.Scenarios, other.Scenarios), !slices.EqualFunc(d.Only, other.Only, slices.Equal):
 		return errors.New("the scenarios differ, or what is in their files")
 	case !slices.Equal(d.Implementations, other.Implementations):
 		return differ("the implementations", fmt.Sprint(d.Implementations), fmt.Sprint(other.Implementations))
@@ -393,7 +374,7 @@ func (d journalDocument) fits(other journalDocument) error {
 		return differ("the strategies", cmp.Or(d.Strategy, standard), cmp.Or(other.Strategy, standard))
 	case d.Twice != other.Twice:
 		return errors.New("whether each seed is run twice differs")
-	case d.Oversleep != other.Oversleep || d.Brief != other.Brief || !slices.Equal(d.Sparing, other.Sparing):
+	case d.Oversleep != other.Oversleep || d.Brief != other.Brief:
 		return errors.New("whether waiters oversleep differs")
 	}
 	return nil

@@ -315,23 +315,3 @@ func FuzzJournal(f *testing.F) {
 		}
 	})
 }
-
-func TestOnlyProseOfBuiltInScenariosMayChange(t *testing.T) {
-	const text = "name: s\nabout: old\nclients: 2\nprogram: {others: [lock, unlock]}\n" +
-		"implementations: {redis/setnx-px: {why: old}}\n"
-	for _, c := range []struct {
-		word, from, to string
-		own, same      bool
-	}{
-		{"s", "old", "new", false, true},
-		{"s.yaml", "old", "new", true, false},
-		{"s", "clients: 2", "seeds: 5000\nclients: 2", true, true}, // of the suite
-		{"s", "clients: 2", "clients: 3", false, false},
-		{"s", "clients", "unreadable", false, false},
-	} {
-		stored := journalScenario{c.word, c.own, text}
-		if stored.same(journalScenario{c.word, c.own, strings.ReplaceAll(text, c.from, c.to)}) != c.same {
-			t.Errorf("wrong for %+v", c)
-		}
-	}
-}

@@ -226,7 +226,7 @@ func unexercised(row *Row) string {
 func (row *Row) expectsFailure() bool {
 	return len(row.Expectation.Find)+len(row.Known) > 0 ||
 		slices.ContainsFunc(row.variants(), func(d Defect) bool {
-			return d.Property != Leaks && (row.AcceptsVariant(d) || row.Waives(d))
+			return d.Property != Leaks && (row.Accepts(d.Name) || row.Waives(d))
 		})
 }
 

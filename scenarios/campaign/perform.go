@@ -72,7 +72,7 @@ func (p performer) perform(locks *runner.Locks, t task) answer {
 		setup := runner.Setup{
 			Scenario: s, Implementation: t.Implementation, Locks: locks, Seed: seed, Transport: t.Transport,
 			Strategy: strategyOf(seed, t.Strategies), Trace: sim.HashOnly,
-			Oversleep: oversleepOf(s, seed, t.Oversleep, t.Sparing, t.Brief), WholeFlood: t.WholeFlood || t.Measured,
+			Oversleep: oversleepOf(s, seed, t.Oversleep, t.Brief), WholeFlood: t.WholeFlood || t.Measured,
 			ListsSkipped: t.Measured,
 		}
 		outcome, one := p.runConfirmed(setup, t)

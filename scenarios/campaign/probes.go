@@ -48,8 +48,7 @@ func Warnings(rows []*Row) []Warning {
 // Fails reports whether a warning is a violation in this row.
 func (row *Row) Fails(name scenarios.Warning) bool {
 	strict := row.Strict && name == row.Scenario.Warning || slices.Contains(row.StrictWarnings, name)
-	isFormerDefect := func(k KnownDefect) bool { return accepted.BecameWarning(k.Name, string(name)) }
-	return strict && !row.Accepts(string(name)) && !slices.ContainsFunc(row.Accepted, isFormerDefect)
+	return strict && !row.Accepts(string(name))
 }
 
 // Warned are the seeds that showed a warning.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"runtime"
+	"slices"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -32,7 +33,6 @@ type task struct {
 	Twice          bool             `json:"twice,omitempty"`
 	Oversleep      bool             `json:"oversleep,omitempty"`
 	Brief          bool             `json:"brief,omitempty"`
-	Sparing        bool             `json:"sparing,omitempty"`
 	Until          []runner.Wanted  `json:"until,omitempty"`    // the first seed that shows one of these ends the block
 	Measured       bool             `json:"measured,omitempty"` // the figures of the one seed are wanted
 	// WholeFlood is that of runner.Setup.
@@ -61,8 +61,10 @@ func (t task) goesOnAfter(d Defect) bool {
 	return t.Named && (t.Until == nil || t.accepts(d) || d.Severity.Below(t.FailOn))
 }
 
-// accepts is Row.AcceptsVariant in a worker.
-func (t task) accepts(d Defect) bool { return anyNames(t.Entries, d) }
+// accepts is Row.Accepts in a worker.
+func (t task) accepts(d Defect) bool {
+	return slices.ContainsFunc(t.Entries, func(k impl.KnownDefect) bool { return k.Name == d.Name })
+}
 
 // strategyOf is the strategy with which a seed is run: always the same, whatever other seeds are.
 func strategyOf(seed uint64, strategies []string) string {

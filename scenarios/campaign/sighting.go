@@ -28,7 +28,7 @@ func (r *underway) announce(row *rowRun, block *Tally) {
 	fails := func(p checker.Property) bool { return p != Leaks && !alone.accepts(p) && !alone.tolerates(p) }
 	for _, d := range block.variants() {
 		key := lockDefect{row.Implementation, d.Name}
-		if r.sighted[key] || row.AcceptsVariant(d) || row.Waives(d) || !slices.ContainsFunc(d.Properties, fails) {
+		if r.sighted[key] || row.Accepts(d.Name) || row.Waives(d) || !slices.ContainsFunc(d.Properties, fails) {
 			continue
 		}
 		r.sighted[key] = true

@@ -29,7 +29,7 @@ const (
 
 // Protocol is the version of what is said between a TestBinary and the process that uses it. It rises with every change
 // of Description, Setup, Outcome, task and answer, and of what they are made of.
-const Protocol = 22
+const Protocol = 23
 
 // TestPattern is what the flag -run of a test binary wants for the tests with these full names.
 func TestPattern(tests ...string) string {
@@ -55,8 +55,8 @@ type Description struct {
 	Servers    int
 	Lease      time.Duration
 	Strict     string // as in impl.Entry
-	// Known is as in impl.Entry, or nil. The pointer keeps descriptions comparable.
-	Known *[]impl.KnownDefect `json:",omitempty"`
+	// Known is as in impl.Entry.
+	Known []impl.KnownDefect `json:",omitempty"`
 	// Confined is as in impl.Entry.
 	Confined bool `json:",omitempty"`
 	// RacesUnchecked says that it is Go code in a build without the race detector.
@@ -69,14 +69,10 @@ type Description struct {
 
 // DescriptionOf describes a lock with its number of servers and its lease.
 func DescriptionOf(e impl.Entry, servers int, lease time.Duration) Description {
-	d := Description{
+	return Description{
 		Name: e.Name, Backend: e.Backend, Guarantees: e.Guarantees, Servers: servers, Lease: lease, Strict: e.Strict,
-		Confined: e.Confined,
+		Confined: e.Confined, Known: e.Known,
 	}
-	if len(e.Known) > 0 {
-		d.Known = &e.Known
-	}
-	return d
 }
 
 // Describe adds a lock to the file that DescribeVariable names.
@@ -117,13 +113,9 @@ func (d *Description) Load(word string) (*scenarios.Scenario, error) {
 }
 
 func (d *Description) entry() *impl.Entry {
-	var known []impl.KnownDefect
-	if d.Known != nil {
-		known = *d.Known
-	}
 	return &impl.Entry{
 		Name: d.Name, Backend: d.Backend, Guarantees: d.Guarantees, Library: true, Servers: d.Servers > 1,
-		Lease: d.Lease, Strict: d.Strict, Known: known,
+		Lease: d.Lease, Strict: d.Strict, Known: d.Known,
 		New: func(impl.Environment, impl.Settings) (impl.Lock, error) {
 			return nil, errors.New("the lock is in another program") // see TestBinary
 		},

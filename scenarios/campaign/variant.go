@@ -9,52 +9,43 @@ import (
 	"github.com/picklock-dev/picklock/internal/explain/severity"
 )
 
-// Variant counts the seeds of a [Defect] that share a signature, former names, a source line, their needs and their
-// effect. Its fields mean what those of Defect do, but Severity has the lengths of the seed with the shortest fault.
+// Variant counts the seeds of a [Defect] that share a signature, a source line, their needs and their effect.
+// Its fields mean what those of Defect do, but Severity has the lengths of the seed with the shortest fault.
 type Variant struct {
-	Signature  string `json:"signature,omitempty"`
-	Formerly   string `json:"formerly,omitempty"`
-	Previously string `json:"previously,omitempty"`
-	Source     string `json:"source,omitempty"`
-	About      string `json:"about"`
+	Signature string `json:"signature,omitempty"`
+	Source    string `json:"source,omitempty"`
+	About     string `json:"about"`
 	tally.First
 	Hash       uint64             `json:"hash,omitempty"`
 	Property   checker.Property   `json:"property"`
 	Seeds      int                `json:"seeds"`
 	Properties []checker.Property `json:"properties"`
 
-	FormerSignature string `json:"former_signature,omitempty"`
-	Aliases         string `json:"aliases,omitempty"`
-	Needs           string `json:"needs,omitempty"`
-	Injected        string `json:"injected,omitempty"`
+	Needs    string `json:"needs,omitempty"`
+	Injected string `json:"injected,omitempty"`
 
 	Severity severity.Severity `json:"severity,omitzero"`
 	Clues    repair.Clues      `json:"clues,omitzero"`
 	Fix      string            `json:"fix,omitempty"`
 }
 
-// withVariant gives the defect of one seed its only variant.
+// withVariant makes all seeds of a defect its only variant.
 func (d Defect) withVariant() Defect {
 	d.Variants = []Variant{{
-		Signature: d.Signature, Formerly: d.Formerly, Source: d.Source, About: d.About, First: d.First, Hash: d.Hash,
-		Property: d.Property, Seeds: d.Seeds, Properties: d.Properties, Previously: d.Previously, Aliases: d.Aliases,
-		FormerSignature: d.FormerSignature, Needs: d.Needs, Severity: d.Severity, Clues: d.Clues, Injected: d.Injected,
-		Fix: d.Fix,
+		Signature: d.Signature, Source: d.Source, About: d.About, First: d.First, Hash: d.Hash, Property: d.Property,
+		Seeds: d.Seeds, Properties: d.Properties, Needs: d.Needs, Severity: d.Severity, Clues: d.Clues,
+		Injected: d.Injected, Fix: d.Fix,
 	}}
 	return d
 }
 
-// Split returns a defect for each variant. A defect without variants is returned as it is, unless it has no seeds.
+// Split returns a defect for each variant.
 func (d Defect) Split() (parts []Defect) {
-	if len(d.Variants) == 0 && d.Seeds > 0 {
-		return []Defect{d}
-	}
 	for _, v := range d.Variants {
 		parts = append(parts, Defect{
-			Name: d.Name, Crash: d.Crash, Signature: v.Signature, Formerly: v.Formerly, Source: v.Source, About: v.About,
-			First: v.First, Hash: v.Hash, Property: v.Property, Seeds: v.Seeds, Properties: v.Properties,
-			Previously: v.Previously, FormerSignature: v.FormerSignature, Needs: v.Needs, Variants: []Variant{v},
-			Severity: v.Severity, Clues: v.Clues, Injected: v.Injected, Aliases: v.Aliases, Fix: v.Fix,
+			Name: d.Name, Crash: d.Crash, Signature: v.Signature, Source: v.Source, About: v.About, First: v.First,
+			Hash: v.Hash, Property: v.Property, Seeds: v.Seeds, Properties: v.Properties, Needs: v.Needs,
+			Variants: []Variant{v}, Severity: v.Severity, Clues: v.Clues, Injected: v.Injected, Fix: v.Fix,
 		})
 	}
 	return parts
@@ -64,10 +55,8 @@ func (d Defect) Split() (parts []Defect) {
 func joinVariants(all, next []Variant) []Variant {
 	for _, v := range next {
 		i := slices.IndexFunc(all, func(known Variant) bool {
-			return known.Signature == v.Signature && known.Formerly == v.Formerly && known.Source == v.Source &&
-				known.Previously == v.Previously && known.FormerSignature == v.FormerSignature && known.Needs == v.Needs &&
-				known.Severity.Alike(v.Severity) && known.Clues == v.Clues && known.Injected == v.Injected &&
-				known.Aliases == v.Aliases
+			return known.Signature == v.Signature && known.Source == v.Source && known.Needs == v.Needs &&
+				known.Severity.Alike(v.Severity) && known.Clues == v.Clues && known.Injected == v.Injected
 		})
 		if i < 0 {
 			v.Properties = slices.Clone(v.Properties)

@@ -6,9 +6,6 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/explain/accepted"
-	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -54,32 +51,28 @@ func TestCausesOfBuiltInLocks(t *testing.T) {
 		failover = "fail over redis after winning request of acquire #1 of c1"
 		race     = `{c1: [lock for 3s, work 200ms, unlock], c2: [wait 50ms, lock for 3s, unlock]}`
 	)
-	for _, test := range []struct{ lock, program, fault, more, want, was string }{
-		{"redis/locker", together, failover, "replicas: 1", "overlap/pattern/replica-behind", "overlap/pattern/fails-open"},
-		{"redis/getset", alone, failover, "replicas: 1", "errors/lost/failover", "overlap/unknown/illegal-denial"},
+	for _, test := range []struct{ lock, program, fault, more, want string }{
+		{"redis/locker", together, failover, "replicas: 1", "overlap/pattern/replica-behind"},
+		{"redis/getset", alone, failover, "replicas: 1", "errors/lost/failover"},
 		{
 			"redis/getset", alone, "restart redis empty in section #1 of c1", "",
-			"errors/lost/server", "overlap/unknown/illegal-denial",
+			"errors/lost/server",
 		},
-		{"redis/getset", twice, "lose release #1 of c1", "", "stuck/leaked/failed-release", "overlap/unknown/wrong-count"},
+		{"redis/getset", twice, "lose release #1 of c1", "", "stuck/leaked/failed-release"},
 		{
 			"redis/getset-classic", alone, "delay request #1 of acquire #1 of c1 by 900ms", "",
-			"overlap/expired/late-start", "overlap/unknown/late-write",
+			"overlap/expired/late-start",
 		},
-		{"zk/polling", alone, "lose reply to release #1 of c1", "", "errors/pattern/stuck-handle", ""},
+		{"zk/polling", alone, "lose reply to release #1 of c1", "", "errors/pattern/stuck-handle"},
 		// The node of this handle is not gone, and the next client cannot connect at all.
-		{"zk/polling", alone, "lose release #1 of c1", "", "errors/handle/failed-release", "errors/pattern/stuck-handle"},
-		{"zk/herd", alone, "restart zookeeper empty in section #1 of c1", "", "errors/needless/acquire", ""},
-		{"redis/getset-classic", race, "clock c2 offset +2 leases", "black-box: true", "overlap/expired/clock", ""},
+		{"zk/polling", alone, "lose release #1 of c1", "", "errors/handle/failed-release"},
+		{"zk/herd", alone, "restart zookeeper empty in section #1 of c1", "", "errors/needless/acquire"},
+		{"redis/getset-classic", race, "clock c2 offset +2 leases", "black-box: true", "overlap/expired/clock"},
 	} {
 		o := runBuiltIn(t, test.lock, test.program, test.fault, test.more)
 		choice, _ := o.Defect(nil)
 		if choice.Defect.Name != test.want {
 			t.Errorf("%s, %s: the defect is %q, want %s", test.lock, test.fault, choice.Defect.Name, test.want)
-		}
-		entry := impl.KnownDefect{Name: test.was, Needs: "a fault", Signatures: cause.Unattributed}
-		if test.was != "" && accepted.Match(entry, choice.Defect) != accepted.Renamed {
-			t.Errorf("%s: an entry for %s does not accept it; its aliases are %q", test.want, test.was, choice.Defect.Aliases)
 		}
 		if _, raced := o.Find(Wanted{Mechanism: "R3"}); raced {
 			t.Errorf("%s, %s: there was no race of GETSETs", test.lock, test.fault)
@@ -87,29 +80,28 @@ func TestCausesOfBuiltInLocks(t *testing.T) {
 	}
 }
 
-// Each case has the name that an earlier release gave it, whose headline was not true.
 func TestCausesOfPublishedLocks(t *testing.T) {
 	const crashed = `{c1: [lock, work 2s, unlock], c2: [wait 1.2s, lock, work 500ms, unlock], ` +
 		`c3: [wait 1.2s, lock, work 500ms, unlock]}`
 	const getSet = "overlap/overwritten/getset"
-	for _, test := range []struct{ name, lock, program, faults, want, was string }{
-		{"race", "redis/getset", crashed, "crash c1 at 100ms", getSet, ""},
+	for _, test := range []struct{ name, lock, program, faults, want string }{
+		{"race", "redis/getset", crashed, "crash c1 at 100ms", getSet},
 		{
 			"both GETSETs win", "redis/getset", strings.ReplaceAll(crashed, "1.2s", "500ms"),
-			"clock timeserver step +30s on c2 after GET\ncrash c2 at 900ms\ncrash c3 at 900ms", "overlap/expired/clock", getSet,
+			"clock timeserver step +30s on c2 after GET\ncrash c2 at 900ms\ncrash c3 at 900ms", "overlap/expired/clock",
 		},
 		{
 			"late GETSET", "redis/getset", `{c1: [lock, work 2s, unlock], c2: [wait 1.2s, lock, work 500ms, unlock], ` +
 				`c3: [wait 2.5s, lock, unlock]}`,
-			"crash c1 at 100ms\ndelay reply of c2>redis by 1200ms on c2 before GET", "overlap/expired/old-timestamp", getSet,
+			"crash c1 at 100ms\ndelay reply of c2>redis by 1200ms on c2 before GET", "overlap/expired/old-timestamp",
 		},
 		{
 			"long work", "redis/getset", `{c1: [lock, work 2s, unlock], c2: [wait 1.2s, lock, unlock], c3: [wait 1ms]}`, "",
-			"overlap/expired/deadline", "overlap/overwritten/acquire",
+			"overlap/expired/deadline",
 		},
 		{
 			"data loss", "zk/fair-repaired", `{c1: [lock, work 2s, unlock], c2: [wait 50ms, lock, unlock], c3: [wait 1ms]}`,
-			"restart zookeeper empty at 200ms", "stuck/lost/server", "stuck/unknown/stuck",
+			"restart zookeeper empty at 200ms", "stuck/lost/server",
 		},
 	} {
 		s, err := scenarios.Parse("test.yaml", fmt.Appendf(nil, "name: test\nserver: %s\nlock: {lease: 1s}\nclients: 3\n"+
@@ -119,9 +111,8 @@ func TestCausesOfPublishedLocks(t *testing.T) {
 			t.Fatal(err)
 		}
 		choice, _ := mustRun(t, Setup{Scenario: s, Implementation: test.lock, Seed: 1, Trace: sim.Full}).Defect(nil)
-		entry := impl.KnownDefect{Name: test.was, Needs: "a fault", Signatures: cause.Unattributed}
-		if choice.Defect.Name != test.want || test.was != "" && accepted.Match(entry, choice.Defect) != accepted.Renamed {
-			t.Errorf("%s: the defect is %+v, want %s with the alias %q", test.name, choice.Defect, test.want, test.was)
+		if choice.Defect.Name != test.want {
+			t.Errorf("%s: the defect is %+v, want %s", test.name, choice.Defect, test.want)
 		}
 	}
 }

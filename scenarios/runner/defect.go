@@ -6,7 +6,6 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/mechanism"
-	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/repair"
@@ -19,13 +18,17 @@ func (o *Outcome) Defect(counts func(checker.Property) bool) (choice Choice, fou
 	if len(candidates) == 0 {
 		return Choice{}, false
 	}
-	name, named := o.namer(), []Choice(nil)
-	i, defect := accepted.OfRun(candidates, func(v cause.Violated) cause.Defect {
-		named = append(named, name(v))
-		return named[len(named)-1].Defect
-	})
-	named[i].Defect = defect
-	return named[i], true
+	name := o.namer()
+	for i, v := range candidates {
+		next := name(v)
+		if cause.HasCause(next.Defect.Name) {
+			return next, true
+		}
+		if i == 0 {
+			choice = next
+		}
+	}
+	return choice, true
 }
 
 func (o *Outcome) findDefect(w Wanted) (Choice, bool) {
@@ -36,8 +39,7 @@ func (o *Outcome) findDefect(w Wanted) (Choice, bool) {
 		}
 		choice := name(v)
 		d := choice.Defect
-		place, _ := cause.CutMistake(d.Signature)
-		if d.Name == w.Defect && slices.Contains([]string{"", d.Signature, place, d.FormerSignature}, w.Signature) {
+		if d.Name == w.Defect && (w.Signature == "" || w.Signature == d.Signature) {
 			return choice, true
 		}
 	}
@@ -63,11 +65,10 @@ func (o *Outcome) namer() func(cause.Violated) Choice {
 			c = data.Explain(v.Violation)
 		}
 		facts := data.Facts(v, c)
-		choice.Defect = accepted.WithAliases(c.Defect(v.Property, v.Violation), facts)
+		choice.Defect = c.Defect(v.Property, v.Violation)
 		choice.Defect = choice.Defect.With(repair.MistakeOf(choice.Defect.Name, facts))
 		if f := choice.Finding; f != nil && !o.Timeline.Header.Opaque {
-			byPattern := cause.OfPattern(v.Property, v.Violation, f.Mechanism.Name, f.Mechanism.About)
-			choice.Defect = accepted.OfPattern(byPattern, choice.Defect, facts)
+			choice.Defect = cause.OfPattern(v.Property, v.Violation, f.Mechanism.Name, f.Mechanism.About)
 			choice.Defect.Source = c.Source
 		}
 		return choice

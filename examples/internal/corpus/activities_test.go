@@ -20,18 +20,18 @@ var activityRows = []row{
 	// It hangs in a request.
 	{
 		design: activityNode, bug: "lockWithoutTimeout", defect: "stuck/asleep/no-reply", blames: "Object.lock",
-		was: "stuck/asleep/no-retry", says: "Give the client a timeout",
+		says:     "Give the client a timeout",
 		scenario: longWait + "replicas: 1\n" + faults("crash redis silent at 200ms", "fail over redis at 300ms"),
 	},
 
 	// Its calls fail without a request.
 	{
 		design: activityJava, bug: "KeepsClosedSocket", defect: "stuck/asleep/no-connection", blames: "Activities.lock",
-		was: "stuck/asleep/no-retry", says: "A retry on the old one fails",
+		says:     "A retry on the old one fails",
 		scenario: longWait + faults("lose reply of c2>redis on c2 before SET"),
 	},
 	{
-		design: activityLock, bug: "OneShot", defect: "errors/needless/acquire", was: "errors/handle/failed-acquire",
+		design: activityLock, bug: "OneShot", defect: "errors/needless/acquire",
 		scenario: clients(holds("100ms", "5ms"), "wait 1s") + faults("crash c2 at 10ms"),
 	},
 
@@ -43,16 +43,16 @@ var activityRows = []row{
 	},
 	{
 		design: activityNode, bug: "lockRenewsWhenRefused", defect: "stuck/leaked/refreshed", blames: "Object.lock",
-		was: "stuck/leaked/crash", scenario: aWaiter + "until: 10s\n" + faults("crash c1 before release"),
+		scenario: aWaiter + "until: 10s\n" + faults("crash c1 before release"),
 	},
 	{
 		design: localGuest("python-counter", pythonActivities, "Counter"), bug: "RefusalRenews",
-		defect: "stuck/leaked/refreshed", blames: "attempt", was: "stuck/leaked/permit", says: "only if it grants",
+		defect: "stuck/leaked/refreshed", blames: "attempt", says: "only if it grants",
 		suite: "crash", scenario: thirdOfTwo + "until: 10s\n" + faults("crash c1 at 200ms", "crash c2 at 200ms"),
 	},
 	{
 		design: localGuest("python-nested", pythonActivities, "Nested"), bug: "ParentExists",
-		defect: "errors/needless/acquire", blames: "make_parent", was: "stuck/leaked/foreign",
+		defect: "errors/needless/acquire", blames: "make_parent",
 		says: "a parent node exists", scenario: clients(holds("0s", "5ms"), holds("0s", "5ms")),
 	},
 
@@ -75,7 +75,7 @@ var activityRows = []row{
 	// A semaphore has the causes of a mutex.
 	{
 		design: activitySemaphore, bug: "FailsOpen", defect: "overlap/unchecked/no-write", blames: "attempt",
-		was: "overlap/unknown/overlap", says: "Return the error", step: "waiter/TIME/lost-reply",
+		says: "Return the error", step: "waiter/TIME/lost-reply",
 	},
 	{
 		design: activitySemaphore, bug: "FailsOpen", label: "after its write", defect: "overlap/unchecked/limit",
@@ -83,7 +83,7 @@ var activityRows = []row{
 	},
 	{
 		design: activitySemaphore, bug: "FailsOpen", label: "after its withdrawal", defect: "overlap/unchecked/no-write",
-		blames: "unlock", was: "overlap/unchecked/limit", says: "Return the error", step: "waiter/ZREM/lost-reply",
+		blames: "unlock", says: "Return the error", step: "waiter/ZREM/lost-reply",
 	},
 	{
 		design: activitySemaphore, bug: "Miscounts", defect: "overlap/unchecked/limit", blames: "attempt",

@@ -16,7 +16,7 @@ var bareRows = []row{
 	// The waiter keeps the key of the crashed holder alive.
 	{
 		design: bare, bug: noRefreshByRival, defect: "stuck/leaked/refreshed", blames: "bareLock.try", suite: "crash",
-		was: "stuck/leaked/crash", scenario: waitsForHolder + crashesHolding,
+		scenario: waitsForHolder + crashesHolding,
 	},
 	{
 		design: bare, bug: noCapByRival, defect: "overlap/expired/shortened", blames: "bareLock.try", suite: "mixed-leases",

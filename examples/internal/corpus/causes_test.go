@@ -23,8 +23,8 @@ import (
 
 var rewriteCauses = flag.Bool("rewrite-causes", false, "write "+causesFile+" anew for the rows that run")
 
-// causesFile has the bug patterns, the aliases, the cause without line numbers, and the fix of each row that is
-// written for a name or that has aliases. An alias that goes away breaks the gates that use it.
+// causesFile has the bug patterns, the cause without line numbers, and the fix of each row that is written for a name,
+// and of some others.
 const causesFile = "testdata/causes.tsv"
 
 // checkCause verifies a counterexample, and that the verifier would notice a false clause in it.
@@ -101,7 +101,7 @@ func (r row) checkWording(t *testing.T, res *result) {
 	t.Helper()
 	causesLock.Lock()
 	defer causesLock.Unlock()
-	pinned := res.choice.Defect.Aliases != "" || causes()[r.name()] != "" ||
+	pinned := causes()[r.name()] != "" ||
 		slices.ContainsFunc(slices.Concat(names, misleading, boundaryRows, subjectRows, idiomRows), func(x row) bool {
 			return x.name() == r.name()
 		})
@@ -114,7 +114,7 @@ func (r row) checkWording(t *testing.T, res *result) {
 	}
 	text := lineNumber.ReplaceAllString(artifact.Story(res.Outcome, res.choice).Conclusion, "$1")
 	text += "\t" + artifact.Fix(res.Outcome, res.choice, res.defect)
-	line := r.name() + "\t" + strings.Join(patterns, " ") + "\t" + res.choice.Defect.Aliases + "\t" + text + "\n"
+	line := r.name() + "\t" + strings.Join(patterns, " ") + "\t" + text + "\n"
 	switch lines := causes(); {
 	case *rewriteCauses:
 		lines[r.name()] = line

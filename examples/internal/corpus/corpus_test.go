@@ -11,11 +11,8 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/impl"
 	tier "github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/verify"
-	"github.com/picklock-dev/picklock/internal/explain/accepted"
-	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -100,8 +97,6 @@ func (r row) differences(res *result) (wrong []string) {
 		}
 	}
 	expect(res.defect == r.defect || r.defect == "" && res.passes(), "the defect is %q, want %q", res.defect, r.defect)
-	former := impl.KnownDefect{Name: r.was, Needs: accepted.NeedsNoFault, Signatures: cause.Unattributed}
-	expect(r.was == "" || accepted.Match(former, res.choice.Defect) == accepted.Renamed, "%s does not accept it", r.was)
 	expect(res.blames == r.blames, "it blames %q, want %q", res.blames, r.blames)
 	expect(r.says == "" || res.violated &&
 		strings.Contains(res.story()+artifact.Fix(res.Outcome, res.choice, res.defect), r.says), "it does not say %q", r.says)

@@ -13,13 +13,13 @@ var (
 var headlineRows = []row{
 	{
 		design: localGuest("python-stale-deadline", misleadingLocks, "FreshDeadline"), bug: "StaleDeadline",
-		defect: "overlap/expired/old-timestamp", blames: "attempt", was: "overlap/overwritten/getset",
+		defect: "overlap/expired/old-timestamp", blames: "attempt",
 		says: "Compute the stored time anew", scenario: lateWinner,
 	},
 	{
 		design: localGuest("python-silent-release", misleadingLocks, "WithoutTTL"), bug: "SilentRelease",
-		defect: "stuck/leaked/release", was: "stuck/leaked/no-ttl",
-		says: "without having sent a request", scenario: twoHolds + "until: 20s\n",
+		defect: "stuck/leaked/release",
+		says:   "without having sent a request", scenario: twoHolds + "until: 20s\n",
 	},
 	{
 		design: misleadingLock, bug: "LateStart", defect: "errors/handle/failed-acquire",
@@ -46,16 +46,16 @@ var headlineRows = []row{
 
 	{
 		design: localGuest("node-old-timestamp", "node/misleading.js", "lockStampsAttempt"), bug: "lockStampsCall",
-		defect: "overlap/expired/old-timestamp", blames: "<anonymous>", was: "overlap/deleted/acquire",
+		defect: "overlap/expired/old-timestamp", blames: "<anonymous>",
 		scenario: lateWinner,
 	},
 	{
 		design: misleadingNode, bug: "lockMixesUnits", defect: "overlap/overwritten/acquire", blames: "attempt",
-		was: "overlap/overwritten/getset", says: "has read the holder's value", scenario: aWaiter,
+		says: "has read the holder's value", scenario: aWaiter,
 	},
 	{
 		design: misleadingNode, bug: "lockComparesBuffer", defect: "stuck/leaked/release", blames: "release",
-		was: "stuck/leaked/no-ttl", says: "only reads", scenario: twoHolds + "until: 20s\n",
+		says: "only reads", scenario: twoHolds + "until: 20s\n",
 	},
 	{
 		design: misleadingNode, bug: "lockNeverReconnects", defect: "errors/handle/failed-acquire",

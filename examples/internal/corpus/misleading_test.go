@@ -26,7 +26,7 @@ var misleading = []row{
 	},
 	// The promoted replica still has the value of the crashed c1, so c3 takes over a key and does not create one.
 	{
-		design: replicatedDatedValue, bug: "no-wait", defect: "overlap/lost/failover", was: "overlap/unknown/overlap",
+		design: replicatedDatedValue, bug: "no-wait", defect: "overlap/lost/failover",
 		blames: "datedLock.takeOver",
 		scenario: clients(holds("0s", "900ms"), holds("1200ms", "700ms"), holds("1500ms", "5ms")) + "replicas: 1\n" +
 			faults("crash c1 at 200ms", "slow redis>replica1 by 500ms for 1s at 1100ms", "fail over redis at 1400ms"),
@@ -201,7 +201,7 @@ var misleading = []row{
 	// c1 enters without having learned the name of its node, so no release can delete that node.
 	{
 		design: publishedQueue, bug: "timeout-succeeds", label: "orphan", defect: "stuck/leaked/lost-reply",
-		was: "stuck/leaked/release", blames: "fairObject.enqueue.func1",
+		blames: "fairObject.enqueue.func1",
 		scenario: clients(holds("100ms", "5ms"), holds("0s", "5ms")+", "+holds("500ms", "5ms")) + "until: 20s\n" +
 			faults("lose reply of c1>zookeeper on c1 before CREATE #1"),
 	},

@@ -37,8 +37,6 @@ type row struct {
 
 	// defect is the name that picklock gives the run; "" = the run passes.
 	defect string
-	// was is the name that an earlier release gave the run, if that was another. An entry with it must still accept the run.
-	was string
 	// blames is the function of the defect's source line, such as "plain.unlock"; "" = no line is blamed. Of a lock
 	// that kills its worker only the file is known, such as "plain.go".
 	blames string

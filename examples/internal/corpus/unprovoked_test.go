@@ -88,7 +88,6 @@ var unprovokedRows = []row{
 	},
 	{
 		design: unprovokedLock, bug: "KeepsToken", defect: "errors/handle/failed-release", blames: "unlock",
-		was: "errors/needless/acquire",
 		scenario: clients("lock, work 50ms, unlock, wait 300ms, repeat", "wait 1s") + "heal: 1s\nuntil: 5s\n" +
 			faults("lose reply to release of c1"),
 	},

@@ -61,7 +61,7 @@ var conditionRows = []row{
 	},
 	{
 		design: form("dedicated"), bug: "a connection goes back to the pool on every path",
-		defect: "errors/needless/acquire", was: "errors/handle/failed-acquire", blames: "newDedicated.func1",
+		defect: "errors/needless/acquire", blames: "newDedicated.func1",
 		suite:      "crossed",
 		conditions: []string{"small-pool"},
 	},

@@ -1,3 +1,3 @@
-// Package gates checks that the tests of picklock's users stay green. Each gate is a broken lock that accepts its
-// defects with the entries that a release printed for it.
+// Package gates checks that the tests of picklock's users stay green: broken programs pass with the entries that
+// release f047e30a printed for them, and correct ones with the longest leases.
 package gates

@@ -6,12 +6,14 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/internal/base/effort"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // TestLongestLeases runs correct programs with the longest leases allowed. The length alone must reach no limit.
 func TestLongestLeases(t *testing.T) {
-	directory, command := unpack(t, "51a622b8")
+	directory, command := unpack(t, "longlease")
 	python := installRedisPy(t, directory)
+	run(t, directory, long.Program(t, "npm"), "ci", "--ignore-scripts", "--no-audit", "--prefer-offline")
 	for _, file := range []string{"weekly.py", "weekly.js", "hour_lock.py"} {
 		t.Run(file, func(t *testing.T) {
 			log := filepath.Join(t.TempDir(), "effort")
@@ -31,17 +33,13 @@ const affordableRequests = 600
 
 // TestLongLeaseKeepsWarnings checks that late waiters neither hide nor cause the warnings that time them.
 func TestLongLeaseKeepsWarnings(t *testing.T) {
-	directory, command := unpack(t, "51a622b8")
+	directory, command := unpack(t, "longlease")
 	python := installRedisPy(t, directory)
-	file, err := filepath.Abs("testdata/timed_locks.py")
-	if err != nil {
-		t.Fatal(err)
-	}
 	for warning, broken := range map[string]string{
 		"missed-timeout": "python/WallClock", "ignores-context": "python/Heedless", "self-blocking": "python/SelfBlocking",
 	} {
 		for lock, want := range map[string]int{"python/Lock": 0, broken: 1} {
-			arguments := append(gateOf(file, python), "--impl", lock, "--strict", warning, warning)
+			arguments := append(gateOf("timed_locks.py", python), "--impl", lock, "--strict", warning, warning)
 			gate := exec.CommandContext(t.Context(), command, arguments...)
 			gate.Dir = directory
 			output, _ := gate.CombinedOutput()
@@ -50,4 +48,22 @@ func TestLongLeaseKeepsWarnings(t *testing.T) {
 			}
 		}
 	}
+}
+
+// gateOf is the arguments that run the default suite on a file in Python or Node.
+func gateOf(file, python string) []string {
+	arguments := []string{"run", "--shrink-budget", "0s", "--in", file}
+	if filepath.Ext(file) == ".py" {
+		arguments = append(arguments, "--runtime", python)
+	}
+	return arguments
+}
+
+// installRedisPy returns a Python with the redis-py that the programs were written for.
+func installRedisPy(t *testing.T, directory string) string {
+	t.Helper()
+	python := filepath.Join(directory, "venv", "bin", "python")
+	run(t, directory, long.Program(t, "python3"), "-m", "venv", "venv")
+	run(t, directory, python, "-m", "pip", "install", "--quiet", "redis==8.2.1")
+	return python
 }

@@ -24,6 +24,11 @@ const Recurring = 10
 // IsWarning tells the name of a warning from that of a defect, which has three parts.
 func IsWarning(name string) bool { return !strings.Contains(name, "/") }
 
+// Accepts reports whether an entry has the name of a seed's defect, and covers its signature.
+func Accepts(entry impl.KnownDefect, seed cause.Defect) bool {
+	return entry.Name == seed.Name && Covers(entry, seed)
+}
+
 // Check says why an entry is invalid. warnings are the names of all warnings.
 func Check[W ~string](d impl.KnownDefect, warnings []W) error {
 	switch {
@@ -43,9 +48,9 @@ func Check[W ~string](d impl.KnownDefect, warnings []W) error {
 		return fmt.Errorf("%s has no reason: say why it is accepted", d.Name)
 	case d.Signatures != "" && IsWarning(d.Name):
 		return fmt.Errorf("%s is a warning, which has no signatures: remove them", d.Name)
-	case IsExact(d) && IsWarning(d.Name):
+	case d.Needs != "" && IsWarning(d.Name):
 		return fmt.Errorf("%s is a warning, whose entry does not say what it needs: remove that field", d.Name)
-	case IsExact(d) && !slices.Contains(needs, d.Needs):
+	case d.Needs != "" && !slices.Contains(needs, d.Needs):
 		return fmt.Errorf("%s needs %.80q: want %q, %q or %q, as the failure prints it", d.Name, d.Needs, NeedsNoFault,
 			NeedsFault, NeedsSevereFault)
 	}
@@ -54,27 +59,23 @@ func Check[W ~string](d impl.KnownDefect, warnings []W) error {
 
 func checkSignatures(d impl.KnownDefect) error {
 	listed := Split(d.Signatures)
-	if len(listed) == 0 && IsExact(d) {
-		return fmt.Errorf("%s has no signatures: copy the whole entry from the failure", d.Name)
-	} else if len(listed) == 0 && d.Signatures != "" {
+	if len(listed) == 0 && d.Signatures != "" {
 		return fmt.Errorf("%s has the signatures %q: copy them from the failure, or leave them out", d.Name, d.Signatures)
 	}
 	for _, s := range listed {
 		if !cause.IsExactSignature(s) {
 			return fmt.Errorf("%s lists %.80q, which is not a signature: copy them from the failure, as in %q", d.Name, s,
 				"Lock: SET; Unlock: DEL after GET")
-		} else if !IsExact(d) && !cause.IsSignature(s) {
-			return fmt.Errorf("%s lists %.80q and lacks the field needs: copy the whole entry from the failure", d.Name, s)
 		}
 	}
 	return nil
 }
 
-// Duplicates reports whether two entries of a lock are for one defect. They can share a name if both are exact, and
-// each lists a signature that the other does not.
+// Duplicates reports whether two entries of a lock are for one defect. They can share a name if each lists
+// a signature that the other does not.
 func Duplicates(a, b impl.KnownDefect) bool {
 	adds := func(x, y impl.KnownDefect) bool {
-		return IsExact(x) && anyListed(x, func(own parts) bool {
+		return anyListed(x, func(own parts) bool {
 			return !anyListed(y, func(other parts) bool { return other == own })
 		})
 	}

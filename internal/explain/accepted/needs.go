@@ -30,7 +30,7 @@ func Mildest(all ...string) string {
 	return ""
 }
 
-// Eased reports whether a seed needed less than an entry says.
+// Eased reports whether a seed needed less than an entry says. An entry without needs sets no limit.
 func Eased(entry impl.KnownDefect, needed string) bool {
-	return IsExact(entry) && needed != NeedsUnknown && Mildest(entry.Needs, needed) != entry.Needs
+	return entry.Needs != "" && needed != NeedsUnknown && Mildest(entry.Needs, needed) != entry.Needs
 }

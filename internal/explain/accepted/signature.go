@@ -89,7 +89,7 @@ func (p parts) covers(other parts) bool {
 		strings.HasSuffix(p.action, ":") && strings.HasPrefix(other.action, p.action+" "))
 }
 
-// coversMistake is true of all mistakes for a signature that names none, such as one from an earlier release.
+// coversMistake is true of all mistakes for a signature that names none.
 func (p parts) coversMistake(other parts) bool { return p.mistake == "" || p.mistake == other.mistake }
 
 // anyListed reports whether a signature of an entry passes a test.
@@ -100,24 +100,15 @@ func anyListed(entry impl.KnownDefect, test func(parts) bool) bool {
 // Covers reports whether an entry accepts the signature of a seed with its name.
 func Covers(entry impl.KnownDefect, seed cause.Defect) bool { return len(Uncovered(entry, seed)) == 0 }
 
-// Uncovered lists what an entry's signatures lack for a seed. A seed that blames no call gives no sign of another bug.
+// Uncovered lists what an entry's signatures lack for a seed. An entry without signatures lacks none, and a seed that
+// blames no call gives no sign of another bug.
 func Uncovered(entry impl.KnownDefect, seed cause.Defect) []string {
-	switch signature := SignatureFor(entry, seed); {
-	case signature == "", signature == cause.Unattributed, !IsExact(entry) && coveredFormerly(entry, signature):
+	if entry.Signatures == "" || seed.Signature == "" || seed.Signature == cause.Unattributed {
 		return nil
-	case cause.IsLeakSignature(signature) && acceptsAllLeaks(entry):
-		return nil
-	case !IsExact(entry):
-		return []string{signature}
 	}
 	return slices.DeleteFunc(cause.ForEachKey(seed.Signature), func(signature string) bool {
 		own := parse(normal(signature))
 		return anyListed(entry, func(listed parts) bool {
-			// Releases up to 821d2c2b took a lock's PING for a part of connecting.
-			if strings.HasSuffix(own.action, " PING"+cause.CommandFailed) && listed.entry == own.entry &&
-				strings.HasSuffix(listed.action, cause.ConnectFailed) && listed.coversMistake(own) {
-				return true
-			}
 			// Any command can fail for want of a connection.
 			return listed.covers(own) || listed.entry == own.entry && strings.HasSuffix(own.action, cause.ConnectFailed) &&
 				strings.HasSuffix(listed.action, cause.CommandFailed) && listed.coversMistake(own)
@@ -138,9 +129,7 @@ func CoversPlace(entry impl.KnownDefect, seed cause.Defect) bool {
 // MayBeRelated reports whether a seed that an entry does not cover can still show the accepted bug. It cannot if it has
 // dropped a check of a listed signature, or if none has its entry point, key and mistake.
 func MayBeRelated(entry impl.KnownDefect, seed cause.Defect) bool {
-	if !IsExact(entry) {
-		return !widenedFormerly(entry, SignatureFor(entry, seed))
-	} else if cause.IsLeakSignature(seed.Signature) { // different goroutines can wait at one line of a helper
+	if cause.IsLeakSignature(seed.Signature) { // different goroutines can wait at one line of a helper
 		return false
 	}
 	return !slices.ContainsFunc(Uncovered(entry, seed), func(signature string) bool {

@@ -31,22 +31,13 @@ func TestExactEntryCovers(t *testing.T) {
 		"ship(): SET on any": true, "ship(): SET failed": false, cause.Unattributed: true,
 		"invariant: paid twice on a day": true, "invariant: paid twice on a day again": false,
 	} {
-		if Covers(entry, cause.Defect{Signature: signature, FormerSignature: cause.NoSignature}) != want {
+		if Covers(entry, cause.Defect{Signature: signature}) != want {
 			t.Errorf("%q: want %v", signature, want)
 		}
 	}
 }
 
-func TestOlderEntryComparesFormerSignature(t *testing.T) {
-	entry := impl.KnownDefect{Signatures: "job: SET"}
-	for former, want := range map[string]bool{"job: SET": true, cause.NoSignature: true, "job: DEL": false} {
-		if Covers(entry, cause.Defect{Signature: "pay(): SET on lock:{id}", FormerSignature: former}) != want {
-			t.Errorf("%q: want %v", former, want)
-		}
-	}
-}
-
-func TestIncompleteEntriesAreRefused(t *testing.T) {
+func TestInvalidEntriesAreRefused(t *testing.T) {
 	for _, test := range []struct {
 		name, signatures, needs string
 		valid                   bool
@@ -54,8 +45,8 @@ func TestIncompleteEntriesAreRefused(t *testing.T) {
 		{"data/stale/read", "pay(): race on {id}; job: race on a; a.b/c(): DEL after GET on x", NeedsNoFault, true},
 		{"data/stale/read", "pay(); pay(): connect failed; pay(): SET failed; invariant:; Lock: SET", NeedsFault, true},
 		{"code/failed/process", cause.Unattributed, NeedsUnknown, true},
-		{"data/stale/read", "pay(): race on {id}", "", false},
-		{"data/stale/read", "", NeedsNoFault, false},
+		{"data/stale/read", "pay(): race on {id}", "", true},
+		{"data/stale/read", "", NeedsNoFault, true},
 		{"data/stale/read", "pay(): race on {id}", "none", false},
 		{"data/stale/read", "pay: race on {id}", NeedsNoFault, false},
 		{"data/stale/read", "pay(): race on a, pay(): race on b", NeedsNoFault, false},

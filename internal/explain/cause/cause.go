@@ -60,9 +60,9 @@ type Cause struct {
 	// shape and clockSuspected are for the rerun without clock faults.
 	shape          string
 	clockSuspected bool
-	// formerName is the name that would have blamed the rival; "" if there is none.
-	formerName string
-	decisive   []*ledger.Entry // see diagnosis
+	// sparesRival says that the flaw's name has replaced one that would have blamed the rival.
+	sparesRival bool
+	decisive    []*ledger.Entry // see diagnosis
 }
 
 // Headline says what the flaw is, in the words of the run's subject; "" if there is none.

@@ -23,13 +23,6 @@ type Defect struct {
 	// Signature tells apart the bugs that share a name. It has the lock's method, the blamed command and the one that
 	// the call sent before it, such as "Lock: SET after GET". That of a job or a loop has the entry point and the key.
 	Signature string `json:",omitempty"`
-	// FormerSignature is the one that 4511a4a1 gave it, or NoSignature, if that was a different one.
-	FormerSignature string `json:",omitempty"`
-	// Aliases has the names that earlier releases can have given such a seed, as "RELEASE:NAME" with spaces between them.
-	// Formerly is the first that fits 0f9f2e40, and Previously the first that fits 136acdfb. Package accepted sets them.
-	Formerly   string `json:",omitempty"`
-	Previously string `json:",omitempty"`
-	Aliases    string `json:",omitempty"`
 }
 
 // Site renders the source as "lock.go:45", and an unknown one as "".
@@ -42,42 +35,25 @@ func (d Defect) Site() string {
 
 // Defect names the cause of a violation. Facts that fit no name are grouped by the kind of violation.
 func (c Cause) Defect(p checker.Property, v checker.Violation) Defect {
-	name, about := unknown, cmp.Or(c.Headline(), string(p)+" is violated")
+	class := classOf(p, v.Kind)
+	name := class + "/" + unknown + "/" + v.Kind
 	if c.Kind != nil {
-		name = c.Kind.Name
+		name = c.Kind.nameIn(class)
 	}
-	return Defect{Name: Violated{p, v}.NameFor(name), About: about, Source: c.Source}.signed(c.Exact, c.Signature)
-}
-
-// NameFor is the name that the violation gets from a row of the table, or from "unknown". Other text stays as it is.
-func (v Violated) NameFor(name string) string {
-	class := classOf(v.Property, v.Violation.Kind)
-	if i := slices.IndexFunc(table, func(k *Kind) bool { return k.Name == name }); i >= 0 {
-		return table[i].nameIn(class)
-	} else if name == unknown {
-		return class + "/" + unknown + "/" + v.Violation.Kind
-	}
-	return name
-}
-
-// signed gives a defect its signatures. Either is "" if it blames nothing.
-func (d Defect) signed(exact, former string) Defect {
-	if d.Signature = cmp.Or(exact, Unattributed); d.Signature != former {
-		d.FormerSignature = cmp.Or(former, NoSignature)
-	}
-	return d
+	about := cmp.Or(c.Headline(), string(p)+" is violated")
+	return Defect{Name: name, About: about, Source: c.Source, Signature: cmp.Or(c.Exact, Unattributed)}
 }
 
 // OfPattern is the defect of a built-in lock, whose decoded data shows a bug pattern.
 func OfPattern(p checker.Property, v checker.Violation, name, about string) Defect {
-	return Defect{Name: classOf(p, v.Kind) + "/" + pattern + "/" + name, About: about}.signed("", "")
+	return Defect{Name: classOf(p, v.Kind) + "/" + pattern + "/" + name, About: about, Signature: Unattributed}
 }
 
 // OfCrash is the defect of a run that has no violation to explain: lockcode.Spin, DataRace or Leak. Any other kind
 // says that the process died.
 func OfCrash(kind string) Defect {
 	k, _ := nameOf(nil, []Clause{{Fact: Aborted, Event: &history.Event{Command: kind}}})
-	return Defect{Name: k.Name, About: k.About}.signed("", "")
+	return Defect{Name: k.Name, About: k.About, Signature: Unattributed}
 }
 
 // Violated is a violation with its property.
@@ -101,7 +77,7 @@ func Candidates(verdicts []checker.Verdict, counts func(checker.Property) bool, 
 			}
 		}
 	}
-	// A run that also skips a period keeps the name under which an earlier release has reported it.
+	// A run that also skips a period is named by its other violations.
 	isSkip := func(x Violated) bool { return x.Property == checker.EveryPeriod }
 	if slices.ContainsFunc(all, func(x Violated) bool { return !isSkip(x) }) {
 		all = slices.DeleteFunc(all, isSkip)

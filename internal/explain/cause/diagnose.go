@@ -90,7 +90,7 @@ func (d *Data) diagnose(v checker.Violation, c *Cause) {
 	}
 	c.Flaw, c.FlawClauses, c.decisive = x.Flaw, x.facts, x.decisive
 	if x.Name != "" && r.isNamed(blamesRival) {
-		c.formerName, c.Kind = c.Kind.Name, kindNamed(x.Name)
+		c.sparesRival, c.Kind = true, kindNamed(x.Name)
 		c.Source, c.Signature = x.facts[0].Source, d.signature(&x.facts[0])
 	}
 	if x.source != nil {

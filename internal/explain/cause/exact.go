@@ -9,7 +9,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
-// Parts of a signature that releases up to 4511a4a1 did not print.
+// Parts of a signature that name no method or command.
 const (
 	// Unattributed is the whole signature of a defect whose cause blames no call.
 	Unattributed = "unattributed"
@@ -22,9 +22,6 @@ const (
 
 	race, keySeparator = "race", " and "
 )
-
-// NoSignature is the FormerSignature of a defect that had none.
-const NoSignature = "none"
 
 const entrySyntax = `\w[\w.:@/-]*\(\)`
 

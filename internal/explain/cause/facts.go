@@ -8,7 +8,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
-// Facts is an explained violation. Earlier names and fixes are chosen by it.
+// Facts is an explained violation. Fixes are chosen by it.
 type Facts struct {
 	*Data
 	Violated
@@ -22,9 +22,6 @@ type Facts struct {
 
 // Facts joins a violation and its cause.
 func (d *Data) Facts(v Violated, c Cause) Facts { return Facts{d, v, c.Clauses, c.clockSuspected, c} }
-
-// FormerName is the name that the facts got while it still blamed the rival; "" if they have kept theirs.
-func (f Facts) FormerName() string { return f.cause.formerName }
 
 // FlawBeyond returns the flaw if the violation has a name, and the flaw is not that name's own; otherwise nil.
 func (f Facts) FlawBeyond(name string) *Flaw {

@@ -1,9 +1,6 @@
 package cause
 
-import (
-	"cmp"
-	"strings"
-)
+import "strings"
 
 // Mistake tells apart the bugs that can have one name in one call, and that need different fixes. It ends a signature,
 // as in "loop [after release]". Entries list these words, so they are never renamed.
@@ -45,12 +42,12 @@ func (m Mistake) suffix() string { return " [" + string(m) + "]" }
 // With adds a mistake, which may be "", to the signature of a defect that blames a call.
 func (d Defect) With(m Mistake) Defect {
 	if m != "" && d.Signature != Unattributed {
-		d.Signature, d.FormerSignature = d.Signature+m.suffix(), cmp.Or(d.FormerSignature, d.Signature)
+		d.Signature += m.suffix()
 	}
 	return d
 }
 
-// CutMistake divides a signature into its place and its mistake. Releases up to 09924f68 printed only the place.
+// CutMistake divides a signature into its place and its mistake.
 func CutMistake(signature string) (place string, m Mistake) {
 	for _, m := range mistakes {
 		if place, found := strings.CutSuffix(signature, m.suffix()); found {

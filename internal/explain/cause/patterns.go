@@ -32,6 +32,6 @@ var patterns = map[string][]condition{
 // Shows reports whether the facts of the cause confirm the bug pattern with a code. A rival's rightful acquire confirms
 // none.
 func (c Cause) Shows(code string) bool {
-	return c.formerName == "" &&
+	return !c.sparesRival &&
 		slices.ContainsFunc(patterns[code], func(x condition) bool { return x.holds(nil, c.Clauses) })
 }

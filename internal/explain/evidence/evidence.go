@@ -31,8 +31,6 @@ type Log struct {
 	LockKeys []string `json:",omitempty"`
 	// Qualified has the name with its database, such as "db1:job", of each key that the entries name otherwise.
 	Qualified map[string]string `json:",omitempty"`
-	// Libraries are the client libraries that are known only by their writes to a connection, such as forks.
-	Libraries []string `json:",omitempty"`
 	// Records decodes those values that are records of a built-in lock.
 	Records map[string]history.Record `json:",omitempty"`
 	// Blocked has the stacks of the calls that had not returned at the end, by the index of their invocation.

@@ -29,7 +29,7 @@ func TestSplit(t *testing.T) {
 		{"two fixes in one entry point", deleted, []Run{pay, checked}, 2},
 		{"a chain", deleted, []Run{pay, refund, calm(pay.Signature, refund.Source)}, 1},
 		{"a run without a place connects nothing", deleted, []Run{calm("unattributed", ""), pay, refund}, 2},
-		{"results of an earlier release", deleted, []Run{{}, {}}, 1},
+		{"runs without facts", deleted, []Run{{}, {}}, 1},
 		{"two mistakes at one line", leaders, []Run{stopped, faulty("loop [not held]", "a:1")}, 2},
 		{"a path without a release", left, []Run{token, calm("job [no release]", "a:1")}, 2},
 		{"a release that a fault has lost", left, []Run{token, faulty("job [no release]", "a:1")}, 1},

@@ -71,7 +71,7 @@ func ParseLevel(text string) (Level, error) {
 	return "", fmt.Errorf("no level is named %q: want critical, high, medium or low", text)
 }
 
-// Severity describes one failing run. It is zero in the results of earlier releases.
+// Severity describes one failing run. It is zero if a journal has not recorded it.
 type Severity struct {
 	Effect Effect `json:"effect"`
 	// Delay is how long the effect Delayed lasts.

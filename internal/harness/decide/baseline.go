@@ -8,7 +8,7 @@ import (
 )
 
 // Accepting returns the baseline under which the rows pass: b, which may be nil, with their new defects and present
-// names, counts and signatures, and without the entries that are gone. It records the cases that pass now.
+// counts and signatures, and without the entries that are gone. It records the cases that pass now.
 func Accepting(b *campaign.Baseline, rows []*campaign.Row, o Options, reason string) *campaign.Baseline {
 	o.Records = nil
 	updated := b.Updated(rows, reason)
@@ -18,7 +18,7 @@ func Accepting(b *campaign.Baseline, rows []*campaign.Row, o Options, reason str
 				(old.Place == "" || k.Place == old.Place)
 		})
 	}
-	var entries, successors []campaign.KnownDefect
+	var entries []campaign.KnownDefect
 	for _, d := range o.defects(o.copies(rows)) {
 		switch {
 		case d.Status == Waived:
@@ -26,19 +26,12 @@ func Accepting(b *campaign.Baseline, rows []*campaign.Row, o Options, reason str
 		case d.absent && d.Status == Accepted: // it is too rare to count as fixed
 		case d.Status == Gone && d.Seeds == 0:
 			remove(d.Entry)
-		case d.Counted && d.Successors != nil:
-			remove(d.Entry)
-			successors = append(successors, d.Successors...)
 		default:
 			entries = append(entries, d.Entry)
 		}
 	}
-	for i, k := range append(entries, successors...) {
-		replaced := k
-		if i >= len(entries) { // a successor counts all seeds of its name, so it replaces each entry of that name
-			replaced.Place = ""
-		}
-		remove(replaced)
+	for _, k := range entries {
+		remove(k)
 		k.Reason = cmp.Or(k.Reason, reason)
 		updated.Defects = append(updated.Defects, k)
 	}

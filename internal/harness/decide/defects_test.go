@@ -41,9 +41,10 @@ func suiteRows(shown map[string]int) (rows []*campaign.Row) {
 		for _, name := range []string{cleanUp, release} {
 			if n := shown[name]; n > 0 && i < 2 {
 				p.Violated, p.First = p.Violated+n, &tally.First{Seed: 1}
+				first, violated := tally.First{Seed: uint64(2 - i)}, []checker.Property{p.Property}
 				row.Defects = append(row.Defects, campaign.Defect{
-					Name: name, Seeds: n, First: tally.First{Seed: uint64(2 - i)}, Property: p.Property,
-					Properties: []checker.Property{p.Property},
+					Name: name, Seeds: n, First: first, Property: p.Property, Properties: violated,
+					Variants: []campaign.Variant{{Seeds: n, First: first, Property: p.Property, Properties: violated}},
 				})
 			}
 		}
@@ -130,7 +131,7 @@ func TestDefects(t *testing.T) {
 		if diff := cmp.Diff(test.want, got); diff != "" || result.Conclusion != test.conclusion {
 			t.Errorf("%s: got %v, want %v\n%s", name, result.Conclusion, test.conclusion, diff)
 		}
-		written, err := campaign.ParseBaseline("b.yaml", []byte(Accepting(b, r, o, "later").String()))
+		written, err := campaign.ParseBaseline(nil, "b.yaml", []byte(Accepting(b, r, o, "later").String()))
 		want := pass
 		if test.conclusion == campaign.Inconclusive { // no entry makes up for seeds that were not run
 			want = campaign.Inconclusive

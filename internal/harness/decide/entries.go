@@ -18,10 +18,6 @@ type entryCheck struct {
 	all     occurrences
 	// whole says that no seed is still to come, or is left to another shard.
 	whole bool
-	// byFormerName counts a seed that two entries accept for the one with its former name.
-	byFormerName bool
-	// warnings are those of the lock.
-	warnings []string
 }
 
 // acceptedDefects compares the entries for one lock with its rows, and objects to those that do not fit.
@@ -29,12 +25,9 @@ func (o Options) acceptedDefects(rows []*campaign.Row) (all []Defect) {
 	if len(rows[0].Accepted) == 0 {
 		return nil
 	}
-	checks := map[string]*entryCheck{} // by the name of the sample
+	check := o.entryCheckOf(rows)
 	for _, k := range rows[0].Accepted {
-		if checks[k.In] == nil {
-			checks[k.In] = o.entryCheckOf(rows, o.sampleNamed(k.In, rows))
-		}
-		for _, d := range checks[k.In].findings(k, rows[0]) {
+		for _, d := range check.findings(k, rows[0]) {
 			if all = append(all, d); !d.Fails() {
 				continue
 			}
@@ -56,45 +49,18 @@ var objections = map[Status]campaign.Kind{
 	Unlisted: campaign.KindSignature, Frequent: campaign.KindFrequent, Gone: campaign.KindPass,
 }
 
-func (o Options) entryCheckOf(rows []*campaign.Row, s sample) *entryCheck {
-	c := &entryCheck{sample: s, entries: rows[0].Accepted, whole: !o.Partial}
+func (o Options) entryCheckOf(rows []*campaign.Row) *entryCheck {
+	c := &entryCheck{sample: o.sampleOf(rows), entries: rows[0].Accepted, whole: !o.Partial}
 	var names []string
 	for _, k := range c.entries {
 		names = append(names, k.Name)
 	}
 	for _, row := range rows {
 		c.whole = c.whole && row.Shard.Whole() && !row.Interrupted && row.Catch == nil
-		for _, d := range row.Defects {
-			names = append(names, d.Name)
-		}
-		for _, w := range row.Warnings {
-			c.warnings = append(c.warnings, string(w.Name))
-		}
 	}
 	slices.Sort(names)
 	c.all = c.occurrences(rows, slices.Compact(names)...)
-	// Entries without signatures do not say which release counted their seeds, so either way of counting may fit.
-	former := *c
-	if former.byFormerName = true; former.exceeded() < c.exceeded() {
-		return &former
-	}
 	return c
-}
-
-// exceeded counts the entries that are over their limits.
-func (c *entryCheck) exceeded() (n int) {
-	for _, k := range c.entries {
-		if c.overLimit(k) {
-			n++
-		}
-	}
-	return n
-}
-
-// overLimit reports whether an entry has too many seeds.
-func (c *entryCheck) overLimit(k campaign.KnownDefect) bool {
-	counted := c.owned(k).where(func(x occurrence) bool { return accepted.CountsSeed(k.KnownDefect, x.Formerly) })
-	return c.counts(k) && counted.sampledFor(k) > accepted.Limit(k.Seeds)
 }
 
 // counts reports whether all the seeds ran to which an entry's count refers.
@@ -106,9 +72,7 @@ func (c *entryCheck) owned(k campaign.KnownDefect) occurrences {
 	for _, entry := range c.entries {
 		entries = append(entries, entry.KnownDefect)
 	}
-	named := c.all.where(func(x occurrence) bool {
-		return accepted.Owner(entries, x.seed(), c.byFormerName) == k.Name
-	})
+	named := c.all.named(k.Name)
 	namesakes := slices.DeleteFunc(entries, func(other impl.KnownDefect) bool { return other.Name != k.Name })
 	if len(namesakes) == 1 {
 		return named
@@ -146,65 +110,54 @@ func (c *entryCheck) compare(k campaign.KnownDefect, row *campaign.Row) Defect {
 		status, shown = Unlisted, unlisted
 	case len(eased) > 0:
 		status, shown = Frequent, eased
-	case c.overLimit(k):
+	case c.counts(k) && owned.sampled() > accepted.Limit(k.Seeds):
 		status = Frequent
 	}
 	d := shown.defect(row, k.Name)
 	d.Status, d.Listed, d.Counted, d.eased = status, k.KnownDefect, c.counts(k), len(eased) > 0
-	d.Entry, d.Signatures, d.Related = c.updated(k, owned), shown.signaturesFor(k), related.uncovered(k)
+	d.Entry, d.Signatures, d.Related = c.updated(k, owned), shown.signatures(), related.uncovered(k)
 	if status == Unlisted {
 		d.Signatures = unlisted.uncovered(k)
 	}
 	if d.Counted {
 		d.Uncounted = owned.uncounted()
 	}
-	inherited := c.all.where(func(x occurrence) bool {
-		return accepted.Match(k.KnownDefect, x.seed()) == accepted.Renamed
-	})
-	if len(owned) == 0 {
-		d.Successors = c.successors(k, inherited)
-	} else if len(owned.named(k.Name)) < len(owned) {
-		d.Successors = c.successors(k, owned)
-	} else if exact := owned.exact(d.Entry); !d.Fails() && !accepted.IsExact(d.Listed) && exact.Needs != "" {
+	// An entry without signatures or needs can hide other bugs. A warning has neither, and so no better entry.
+	exact := owned.exact(d.Entry)
+	if !d.Fails() && (k.Signatures == "" && exact.Signatures != "" || k.Needs == "" && exact.Needs != "") {
 		d.Exact = &exact
 	}
-	if !d.Fails() && d.Counted && !inherited.inSuite() && !c.recurs(k) {
-		if d.absent = true; k.Seeds >= accepted.Recurring && !accepted.WasOverreported(k.Name, c.warnings) {
+	if !d.Fails() && d.Counted && !c.recurs(k) {
+		if d.absent = true; k.Seeds >= accepted.Recurring {
 			d.Status = Gone
 		}
-	}
-	if !d.Shows() {
-		d.Name = k.Name
 	}
 	return d
 }
 
-// updated changes an entry so that it accepts its seeds. One of an earlier release becomes exact only if all seeds of
-// its count have run, since it may also accept signatures that the other seeds have.
+// updated changes an entry so that it accepts its seeds. An empty field is filled in only if all seeds of the entry's
+// count have run, since the others may have further signatures or need less.
 func (c *entryCheck) updated(k campaign.KnownDefect, owned occurrences) campaign.KnownDefect {
-	switch {
-	case c.counts(k):
+	if c.counts(k) {
 		return owned.entry(k, k.Name)
-	case accepted.IsExact(k.KnownDefect):
-		return owned.exact(k)
-	case k.Signatures != "":
-		k.Signatures = accepted.Add(k.Signatures, accepted.Split(owned.signaturesFor(k))...)
+	}
+	exact := owned.exact(k)
+	if k.Signatures != "" {
+		k.Signatures = exact.Signatures
+	}
+	if k.Needs != "" {
+		k.Needs = exact.Needs
 	}
 	return k
 }
 
 // eased returns the enumerated cases that need least to show a defect, if that is less than its entry says. Other seeds
 // are left to the count, since chance decides whether one of them meets a narrow race. All faults of a case count here,
-// also those that did not reach its violation, since the entries of 2dcf3828 counted them.
+// also those that did not reach its violation.
 func (c *entryCheck) eased(k campaign.KnownDefect, owned occurrences) occurrences {
 	eased := owned.where(func(x occurrence) bool {
-		needed := cmp.Or(x.Injected, x.Needs)
-		acceptsUnderOtherName := func(other campaign.KnownDefect) bool {
-			return other.Name != k.Name && accepted.Match(other.KnownDefect, x.seed()) >= accepted.Renamed &&
-				!accepted.Eased(other.KnownDefect, needed)
-		}
-		return c.whole && x.row.Scenario.Cases == scenarios.Enumerated && accepted.Eased(k.KnownDefect, needed) &&
-			!x.isLate() && !slices.ContainsFunc(c.entries, acceptsUnderOtherName)
+		return c.whole && x.row.Scenario.Cases == scenarios.Enumerated &&
+			accepted.Eased(k.KnownDefect, cmp.Or(x.Injected, x.Needs))
 	})
 	least := eased.exact(k).Needs
 	return eased.where(func(x occurrence) bool { return x.Needs == least })
@@ -212,9 +165,7 @@ func (c *entryCheck) eased(k campaign.KnownDefect, owned occurrences) occurrence
 
 // recurs reports whether the name of an entry occurs with a listed signature, for whichever entry that counts.
 func (c *entryCheck) recurs(k campaign.KnownDefect) bool {
-	return c.all.where(func(x occurrence) bool {
-		return accepted.Match(k.KnownDefect, x.seed()) == accepted.Listed
-	}).inSuite()
+	return c.all.where(func(x occurrence) bool { return accepted.Accepts(k.KnownDefect, x.seed()) }).inSuite()
 }
 
 // unlisted returns the seeds with a signature that an entry does not cover. A bug often has a rare signature that other
@@ -226,33 +177,23 @@ func (c *entryCheck) unlisted(k campaign.KnownDefect, owned occurrences) (unlist
 	if !c.whole {
 		return nil, nil
 	}
-	covers := func(x occurrence) bool { return accepted.Match(k.KnownDefect, x.seed()) >= accepted.Renamed }
-	signature := func(x occurrence) string { return accepted.SignatureFor(k.KnownDefect, x.seed()) }
+	covers := func(x occurrence) bool { return accepted.Covers(k.KnownDefect, x.seed()) }
 	listed := owned.where(func(x occurrence) bool {
-		return covers(x) && signature(x) != "" && signature(x) != cause.Unattributed && x.Source != ""
+		return covers(x) && x.Signature != "" && x.Signature != cause.Unattributed && x.Source != ""
 	})
 	elsewhere := func(x occurrence) bool {
 		return !slices.ContainsFunc(listed, func(known occurrence) bool { return known.Source == x.Source })
 	}
-	listedBugs := slices.Concat(slices.DeleteFunc(owned.named(k.Name).byBug(k.Name), func(bug occurrences) bool {
+	listedBugs := slices.Concat(slices.DeleteFunc(owned.byBug(k.Name), func(bug occurrences) bool {
 		return !slices.ContainsFunc(listed, func(x occurrence) bool { return bug.has(x.Defect) })
 	})...)
-	uncovered := owned.where(func(x occurrence) bool { return !covers(x) })
-	early := owned.where(func(x occurrence) bool {
-		alike := func(other occurrence) bool { return signature(other) == signature(x) }
-		return slices.ContainsFunc(uncovered, alike) && !x.isLate()
-	})
-	for _, x := range uncovered {
+	for _, x := range owned.where(func(x occurrence) bool { return !covers(x) }) {
 		if listedBugs.has(x.Defect) && accepted.CoversPlace(k.KnownDefect, x.seed()) {
 			related = append(related, x)
 			continue
 		}
-		same := early.where(func(other occurrence) bool { return signature(other) == signature(x) })
-		if len(same) == 0 {
-			related = append(related, x)
-			continue
-		}
-		if slices.ContainsFunc(same, elsewhere) || c.counts(k) && same.sampledFor(k) > accepted.Limit(0) ||
+		same := owned.where(func(other occurrence) bool { return other.Signature == x.Signature })
+		if slices.ContainsFunc(same, elsewhere) || c.counts(k) && same.sampled() > accepted.Limit(0) ||
 			!accepted.MayBeRelated(k.KnownDefect, x.seed()) {
 			unlisted = append(unlisted, x)
 		} else {
@@ -260,21 +201,4 @@ func (c *entryCheck) unlisted(k campaign.KnownDefect, owned occurrences) (unlist
 		}
 	}
 	return unlisted, related
-}
-
-// successors returns an entry for each name that the seeds of an entry have now.
-func (c *entryCheck) successors(k campaign.KnownDefect, seeds occurrences) (all []campaign.KnownDefect) {
-	for _, x := range seeds {
-		named := func(other campaign.KnownDefect) bool { return other.Name == x.Name }
-		if slices.ContainsFunc(all, named) {
-			continue
-		}
-		next := k
-		if i := slices.IndexFunc(c.entries, named); i >= 0 {
-			next.KnownDefect = c.entries[i].KnownDefect
-		}
-		all = append(all, c.all.named(x.Name).entry(next, x.Name))
-	}
-	slices.SortFunc(all, func(a, b campaign.KnownDefect) int { return cmp.Compare(a.Name, b.Name) })
-	return all
 }

@@ -16,8 +16,8 @@ import (
 
 // seen is so many seeds of one variant.
 type seen struct {
-	name, signature, source, formerly string
-	seeds                             int
+	name, signature, source string
+	seeds                   int
 }
 
 var passingRows = sync.OnceValue(func() []*campaign.Row { return suiteRows(nil)[:4] })
@@ -37,7 +37,7 @@ func rowsWith(variants []seen) []*campaign.Row {
 		rows[i].Defects = []campaign.Defect{{
 			Name: v.name, Seeds: v.seeds, First: first, Property: p.Property, Properties: violated,
 			Variants: []campaign.Variant{{
-				Signature: v.signature, Source: v.source, Formerly: v.formerly, Seeds: v.seeds, First: first,
+				Signature: v.signature, Source: v.source, Seeds: v.seeds, First: first,
 				Property: p.Property, Properties: violated,
 			}},
 		}}
@@ -73,7 +73,6 @@ func TestEntries(t *testing.T) {
 		statuses = map[string]Status
 	)
 	otherSeeds := func(rows []*campaign.Row) { rows[3].Seeds, rows[3].Ran = scenarios.Seeds{{First: 900, Last: 900}}, 1 }
-	corrected := func(rows []*campaign.Row) { rows[0].Defects[0].Variants[0].Previously = release }
 	shard := func(rows []*campaign.Row) {
 		for _, row := range rows {
 			row.Shard, row.Ran = campaign.Shard{Index: 1, Count: 2}, 1
@@ -89,90 +88,66 @@ func TestEntries(t *testing.T) {
 		written entries // nil = not compared
 	}{
 		"a new defect": {
-			seen: []seen{{release, checked, "a:1", "", 3}, {release, del, "a:1", "", 4}, {release, try, "a:2", "", 1}},
+			seen: []seen{{release, checked, "a:1", 3}, {release, del, "a:1", 4}, {release, try, "a:2", 1}},
 			want: statuses{release: New}, seed: 1, written: entries{entry(release, 8, try+"; "+del)},
 		},
 		"without signatures": {
-			listed: entries{entry(release, 20, "")}, seen: []seen{{release, del, "a:1", "", 20}, {release, try, "a:2", "", 9}},
-			want: statuses{release: Accepted}, written: entries{entry(release, 29, try+"; "+del)},
-		},
-		"more seeds by a check that an earlier release lacked": {
-			listed: entries{entry(release, 5, "")},
-			seen:   []seen{{release, del, "a:1", "", 5}, {release, del, "a:1", "none", 20}},
-			want:   statuses{release: Accepted}, written: entries{entry(release, 25, del)},
-		},
-		"as many under an entry of this release": {
-			listed: entries{entry(release, 5, del)},
-			seen:   []seen{{release, del, "a:1", "", 5}, {release, del, "a:1", "none", 20}},
-			want:   statuses{release: Frequent}, seed: 1,
-		},
-		"a cause that was corrected": {
-			listed: entries{entry(release, 20, del)}, seen: []seen{{"stuck/leaked/crash", try, "a:2", "", 20}},
-			change: corrected, want: statuses{release: Accepted}, notes: 1,
-		},
-		"a signature that was corrected": {
-			listed: entries{entry(release, 20, del)}, seen: []seen{{release, try, "a:2", "", 20}},
-			change: corrected, want: statuses{release: Accepted},
+			listed: entries{entry(release, 20, "")}, seen: []seen{{release, del, "a:1", 20}, {release, try, "a:2", 9}},
+			want: statuses{release: Accepted}, notes: 1, written: entries{entry(release, 29, try+"; "+del)},
 		},
 		"a new signature at another line": {
-			listed: entries{entry(release, 20, del)}, seen: []seen{{release, del, "a:1", "", 20}, {release, try, "a:2", "", 1}},
+			listed: entries{entry(release, 20, del)}, seen: []seen{{release, del, "a:1", 20}, {release, try, "a:2", 1}},
 			want: statuses{release: Unlisted}, seed: 2, written: entries{entry(release, 21, try+"; "+del)},
 		},
 		"a rare signature at the same line": {
-			listed: entries{entry(release, 20, del)}, seen: []seen{{release, del, "a:1", "", 20}, {release, try, "a:1", "", 5}},
+			listed: entries{entry(release, 20, del)}, seen: []seen{{release, del, "a:1", 20}, {release, try, "a:1", 5}},
 			want: statuses{release: Accepted}, notes: 1,
 		},
 		"a frequent signature at the same line": {
-			listed: entries{entry(release, 20, del)}, seen: []seen{{release, del, "a:1", "", 20}, {release, try, "a:1", "", 6}},
+			listed: entries{entry(release, 20, del)}, seen: []seen{{release, del, "a:1", 20}, {release, try, "a:1", 6}},
 			want: statuses{release: Unlisted}, seed: 2,
 		},
 		"the same line in other seeds": {
 			listed: entries{entry(release, 20, del)},
-			seen:   []seen{{release, del, "a:1", "", 900}, {release, try, "a:1", "", 30}},
+			seen:   []seen{{release, del, "a:1", 900}, {release, try, "a:1", 30}},
 			change: otherSeeds, want: statuses{release: Accepted}, notes: 1,
 		},
 		"another line in other seeds": {
-			listed: entries{entry(release, 20, del)}, seen: []seen{{release, del, "a:1", "", 900}, {release, try, "a:2", "", 1}},
+			listed: entries{entry(release, 20, del)}, seen: []seen{{release, del, "a:1", 900}, {release, try, "a:2", 1}},
 			change: otherSeeds, want: statuses{release: Unlisted}, seed: 2, written: entries{entry(release, 20, try+"; "+del)},
 		},
 		"unknown lines are not the same": {
-			listed: entries{entry(release, 20, del)}, seen: []seen{{release, del, "", "", 20}, {release, try, "", "", 1}},
+			listed: entries{entry(release, 20, del)}, seen: []seen{{release, del, "", 20}, {release, try, "", 1}},
 			want: statuses{release: Unlisted}, seed: 2,
 		},
 		"a shard leaves signatures to the merge": {
-			listed: entries{entry(release, 20, del)}, seen: []seen{{release, try, "a:1", "", 1}}, change: shard,
+			listed: entries{entry(release, 20, del)}, seen: []seen{{release, try, "a:1", 1}}, change: shard,
 			want: statuses{release: Accepted},
 		},
 		"a dropped check": {
-			listed: entries{entry(release, 20, checked)}, seen: []seen{{release, del, "a:1", "", 20}},
+			listed: entries{entry(release, 20, checked)}, seen: []seen{{release, del, "a:1", 20}},
 			want: statuses{release: Unlisted}, seed: 1, written: entries{entry(release, 20, del)},
 		},
 		"a check that is rarely dropped": {
 			listed: entries{entry(release, 20, checked)},
-			seen:   []seen{{release, checked, "a:1", "", 20}, {release, del, "a:1", "", 1}},
+			seen:   []seen{{release, checked, "a:1", 20}, {release, del, "a:1", 1}},
 			want:   statuses{release: Unlisted}, seed: 2,
 		},
 		"an added check": {
-			listed: entries{entry(release, 20, del)}, seen: []seen{{release, checked, "a:1", "", 20}},
+			listed: entries{entry(release, 20, del)}, seen: []seen{{release, checked, "a:1", 20}},
 			want: statuses{release: Accepted},
 		},
 		"another command fails": {
 			listed: entries{entry(release, 20, "job: SET failed")},
-			seen:   []seen{{release, "job: SET failed", "a:1", "", 20}, {release, "job: GET failed", "a:2", "", 1}},
+			seen:   []seen{{release, "job: SET failed", "a:1", 20}, {release, "job: GET failed", "a:2", 1}},
 			want:   statuses{release: Unlisted}, seed: 2,
 		},
-		"signatures without the failed command": {
-			listed:  entries{entry(release, 20, "background; job")},
-			seen:    []seen{{release, "job: SET failed", "a:1", "", 12}, {release, "connect failed", "a:2", "", 8}},
-			want:    statuses{release: Accepted},
-			written: entries{entry(release, 20, "connect failed; job: SET failed")},
-		},
 		"a method alone covers no write": {
-			listed: entries{entry(release, 20, "job")}, seen: []seen{{release, "job: SET", "a:1", "", 20}},
+			listed: entries{entry(release, 20, "job")}, seen: []seen{{release, "job: SET", "a:1", 20}},
 			want: statuses{release: Unlisted}, seed: 1,
 		},
 		"nothing is blamed": {
-			listed: entries{entry(release, 20, del)}, seen: []seen{{release, "", "", "", 20}}, want: statuses{release: Accepted},
+			listed: entries{entry(release, 20, del)}, seen: []seen{{release, "", "", 20}}, want: statuses{release: Accepted},
 		},
 		"a rare entry stays": {
 			listed: entries{entry(release, 9, del)}, want: statuses{release: Accepted}, notes: 1,
@@ -181,42 +156,13 @@ func TestEntries(t *testing.T) {
 		"a frequent entry goes": {
 			listed: entries{entry(release, 10, del)}, want: statuses{release: Gone}, written: entries{},
 		},
-		"renamed": {
-			listed: entries{entry(release, 20, "")}, seen: []seen{{cleanUp, del, "a:1", release, 20}},
-			want: statuses{release: Accepted}, notes: 1, written: entries{entry(cleanUp, 20, del)},
+		"over the limit": {
+			listed: entries{entry(release, 5, del)}, seen: []seen{{release, del, "a:1", 16}},
+			want: statuses{release: Frequent}, seed: 1, written: entries{entry(release, 16, del)},
 		},
-		"renamed in part": {
-			listed: entries{entry(release, 20, "")},
-			seen:   []seen{{cleanUp, try, "a:2", release, 8}, {release, del, "a:1", "", 12}},
-			want:   statuses{release: Accepted}, notes: 1, written: entries{entry(cleanUp, 8, try), entry(release, 12, del)},
-		},
-		"renamed and over the limit": {
-			listed: entries{entry(release, 20, "")}, seen: []seen{{cleanUp, del, "a:1", release, 46}},
-			want: statuses{release: Frequent}, seed: 1, notes: 1, written: entries{entry(cleanUp, 46, del)},
-		},
-		"renamed to a name that is accepted too": {
-			listed: entries{entry(release, 40, ""), entry(cleanUp, 2, "")},
-			seen:   []seen{{cleanUp, del, "a:1", release, 40}, {cleanUp, try, "a:2", "", 2}},
-			want:   statuses{release: Accepted, cleanUp: Accepted}, notes: 1, written: entries{entry(cleanUp, 42, try+"; "+del)},
-		},
-		"both names, as this release writes them without signatures": {
-			listed: entries{entry(release, 2, ""), entry(cleanUp, 40, "")},
-			seen:   []seen{{cleanUp, "", "", release, 40}, {release, "", "", "", 2}},
-			want:   statuses{release: Accepted, cleanUp: Accepted},
-		},
-		"the old entry beside its successor": {
-			listed: entries{entry(release, 20, ""), entry(cleanUp, 20, del)}, seen: []seen{{cleanUp, del, "a:1", release, 20}},
-			want: statuses{release: Accepted, cleanUp: Accepted}, notes: 1, written: entries{entry(cleanUp, 20, del)},
-		},
-		"seeds that always had the new name": {
-			listed: entries{entry(release, 20, "")},
-			seen:   []seen{{cleanUp, del, "a:1", release, 20}, {cleanUp, try, "a:2", "", 1}},
-			want:   statuses{release: Accepted, cleanUp: New}, seed: 2, notes: 1,
-			written: entries{entry(cleanUp, 21, try+"; "+del)},
-		},
-		"an entry with signatures inherits nothing": {
-			listed: entries{entry(release, 2, del)}, seen: []seen{{cleanUp, del, "a:1", release, 20}},
-			want: statuses{release: Accepted, cleanUp: New}, seed: 1, notes: 1,
+		"another name": {
+			listed: entries{entry(release, 20, "")}, seen: []seen{{cleanUp, del, "a:1", 20}},
+			want: statuses{release: Gone, cleanUp: New}, seed: 1, written: entries{entry(cleanUp, 20, del)},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -235,7 +181,7 @@ func TestEntries(t *testing.T) {
 			if d := result.Defects[0]; d.Shows() && d.Seed != test.seed {
 				t.Errorf("the counterexample is seed %d, want %d", d.Seed, test.seed)
 			}
-			written, err := campaign.ParseBaseline("b.yaml", []byte(Accepting(b, rows, Options{}, "later").String()))
+			written, err := campaign.ParseBaseline(nil, "b.yaml", []byte(Accepting(b, rows, Options{}, "later").String()))
 			if err != nil || decideUnder(rows, written).Conclusion != campaign.AsExpected {
 				t.Fatalf("the written baseline does not pass (%v):\n%s", err, written)
 			}
@@ -255,8 +201,8 @@ func TestGroupsByRepair(t *testing.T) {
 		seen  []seen
 		under string
 	}{
-		"a consequence at another line": {[]seen{{release, "", "a:1", "", 9}, {cleanUp, "", "a:2", "", 2}}, release},
-		"another repair at one line":    {[]seen{{release, "", "a:1", "", 9}, {"stuck/leaked/no-ttl", "", "a:1", "", 2}}, ""},
+		"a consequence at another line": {[]seen{{release, "", "a:1", 9}, {cleanUp, "", "a:2", 2}}, release},
+		"another repair at one line":    {[]seen{{release, "", "a:1", 9}, {"stuck/leaked/no-ttl", "", "a:1", 2}}, ""},
 	} {
 		all := decideUnder(rowsWith(test.seen), nil).Defects
 		if got := []string{all[0].Under, all[1].Under}; !slices.Equal(got, []string{"", test.under}) {

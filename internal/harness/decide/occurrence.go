@@ -52,14 +52,6 @@ func (all occurrences) sampled() int {
 	return all.where(func(x occurrence) bool { return x.sampled }).seeds()
 }
 
-// sampledFor is sampled, without the rows that an entry's release ran in another way. Up to 4511a4a1, faults were not
-// aimed at the call that works, so far fewer seeds showed a defect of a job that works once.
-func (all occurrences) sampledFor(k campaign.KnownDefect) int {
-	return all.where(func(x occurrence) bool {
-		return accepted.IsExact(k.KnownDefect) || x.row.Calls == nil || x.row.Calls.AimedRuns == 0
-	}).sampled()
-}
-
 // inSuite reports whether a counted seed is among them, or one of a scenario that was added later.
 func (all occurrences) inSuite() bool {
 	return slices.ContainsFunc(all, func(x occurrence) bool { return x.sampled || !accepted.Counts(x.row.Scenario.Name) })
@@ -84,29 +76,13 @@ func (all occurrences) uncounted() string {
 	return fmt.Sprintf("%d in %s", others.seeds(), quantity.List(places))
 }
 
-// isLate reports whether only cases show it that an earlier release left out. An entry may be from that release, and
-// then cannot have their signatures or needs.
-func (x occurrence) isLate() bool { return x.row.OnlyLateCasesShow(x.Defect) }
-
 // seed is what the rules for entries know of an occurrence.
 func (x occurrence) seed() cause.Defect {
-	return cause.Defect{
-		Name: x.Name, Signature: x.Signature, FormerSignature: x.FormerSignature, Formerly: x.Formerly,
-		Previously: x.Previously, Aliases: x.Aliases,
-	}
+	return cause.Defect{Name: x.Name, Signature: x.Signature}
 }
 
 // signatures lists those that occurred.
 func (all occurrences) signatures() string { return all.exact(campaign.KnownDefect{}).Signatures }
-
-// signaturesFor is signatures, in the form in which an entry lists them.
-func (all occurrences) signaturesFor(k campaign.KnownDefect) string {
-	var own []string
-	for _, x := range all {
-		own = append(own, accepted.SignatureFor(k.KnownDefect, x.seed()))
-	}
-	return accepted.Add("", own...)
-}
 
 // uncovered lists the signatures that an entry lacks.
 func (all occurrences) uncovered(k campaign.KnownDefect) string {
@@ -118,13 +94,13 @@ func (all occurrences) uncovered(k campaign.KnownDefect) string {
 }
 
 // exact changes an entry so that it has the signatures and the needs of these seeds. It keeps other listed signatures,
-// which may be rare. Warnings and the results of earlier releases have no needs, so their entries get none.
+// which may be rare. Warnings have neither.
 func (all occurrences) exact(k campaign.KnownDefect) campaign.KnownDefect {
-	seeds, needs := []cause.Defect(nil), k.Needs
+	var signatures []string
 	for _, x := range all {
-		seeds, needs = append(seeds, x.seed()), accepted.Mildest(needs, x.Needs)
+		signatures, k.Needs = append(signatures, x.Signature), accepted.Mildest(k.Needs, x.Needs)
 	}
-	k.Signatures, k.Needs = accepted.Refine(k.KnownDefect, seeds...), needs
+	k.Signatures = accepted.Add(k.Signatures, signatures...)
 	return k
 }
 

@@ -1,7 +1,6 @@
 package decide
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/picklock-dev/picklock/impl"
@@ -71,9 +70,13 @@ func (all occurrences) closest(entries []impl.KnownDefect, x occurrence) impl.Kn
 	listed := func(k impl.KnownDefect) int {
 		return all.where(func(y occurrence) bool { return accepted.Covers(k, y.seed()) }).seeds()
 	}
-	return slices.MaxFunc(entries, func(a, b impl.KnownDefect) int {
-		return cmp.Or(cmp.Compare(accepted.Match(a, x.seed()), accepted.Match(b, x.seed())), listed(a)-listed(b))
+	covering := slices.DeleteFunc(slices.Clone(entries), func(k impl.KnownDefect) bool {
+		return !accepted.Covers(k, x.seed())
 	})
+	if len(covering) > 0 {
+		entries = covering
+	}
+	return slices.MaxFunc(entries, func(a, b impl.KnownDefect) int { return listed(a) - listed(b) })
 }
 
 // Identity tells the defect from others of its name. Unlike Part, it stays the same when one of them is fixed.

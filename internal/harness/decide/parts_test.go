@@ -14,10 +14,10 @@ import (
 
 // twoVariants has a frequent variant that needs no fault, and a rare one that needs a severe fault, at one line.
 func twoVariants(name, frequent, rare string) []*campaign.Row {
-	rows := rowsWith([]seen{{name, frequent, "a:1", "", 6}, {name, rare, "a:1", "", 2}})
+	rows := rowsWith([]seen{{name, frequent, "a:1", 6}, {name, rare, "a:1", 2}})
 	for i, needs := range []severity.Precondition{severity.NoFault, severity.SevereFault} {
 		v := &rows[i].Defects[0].Variants[0]
-		v.Needs, v.FormerSignature = accepted.NeedsFault, "loop"
+		v.Needs = accepted.NeedsFault
 		v.Severity = severity.Severity{Effect: severity.Duplicate, Needs: needs}
 	}
 	return rows
@@ -48,7 +48,7 @@ func TestTwoBugsWithOneName(t *testing.T) {
 		{found[0].Alone.KnownDefect, []string{lost}},
 		{found[1].Alone.KnownDefect, []string{late}},
 		{exact("background"), []string{late, lost}},
-		{exact("loop"), nil}, // as 09924f68 printed it
+		{exact("loop"), nil},
 		{entry(name, 8, "loop"), nil},
 		{entry(name, 8, ""), nil},
 	} {
@@ -80,12 +80,12 @@ func TestIdentitySurvivesAnotherFix(t *testing.T) {
 		"leader/two/not-owner": {"loop [after release]", "loop [not held]"},
 		"stuck/leaked/no-ttl":  {"Lock: SETNX", "Extend: SET"},
 	} {
-		both := decideUnder(rowsWith([]seen{{name, bugs[0], "a:1", "", 6}, {name, bugs[1], "a:2", "", 2}}), nil).Defects
+		both := decideUnder(rowsWith([]seen{{name, bugs[0], "a:1", 6}, {name, bugs[1], "a:2", 2}}), nil).Defects
 		if len(both) != 2 || both[0].Identity() == both[1].Identity() {
 			t.Fatalf("want two identities: %+v", both)
 		}
 		for _, d := range both {
-			alone := decideUnder(rowsWith([]seen{{name, d.Signature, "a:9", "", 3}}), nil).Defects[0]
+			alone := decideUnder(rowsWith([]seen{{name, d.Signature, "a:9", 3}}), nil).Defects[0]
 			if alone.Identity() != d.Identity() {
 				t.Errorf("%q became %q", d.Identity(), alone.Identity())
 			}
@@ -101,7 +101,7 @@ func TestTwoEntriesWithOneName(t *testing.T) {
 			text += fmt.Sprintf("- {implementation: redis/getset, name: %s, seeds: 10, needs: a fault, "+
 				"signatures: %q, reason: %[2]q}\n", name, signatures)
 		}
-		return campaign.ParseBaseline("b.yaml", []byte(text))
+		return campaign.ParseBaseline(nil, "b.yaml", []byte(text))
 	}
 	if _, err := parse(late, late+"; "+lost); err == nil {
 		t.Error("an entry that another includes is not refused")

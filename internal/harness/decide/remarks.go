@@ -58,7 +58,7 @@ func (d *Defect) Notes() (notes []string) {
 		notes = append(notes, d.listing()+" and did not occur; so rare a defect comes and goes with timing, and may "+
 			"still be there")
 	}
-	if d.absent && d.Listed.Seeds == 0 && d.Seeds == 0 && accepted.IsExact(d.Listed) {
+	if d.absent && d.Listed.Seeds == 0 && d.Seeds == 0 {
 		notes = append(notes, fmt.Sprintf("%s is accepted%s and did not occur; remove the entry if the bug is fixed",
 			d.Listed.Name, d.place()))
 	}
@@ -67,21 +67,8 @@ func (d *Defect) Notes() (notes []string) {
 			d.Listed.Name, d.Related))
 	}
 	if d.Exact != nil {
-		notes = append(notes, fmt.Sprintf("the entry for %s%s is from an earlier release, and may also accept other bugs",
+		notes = append(notes, fmt.Sprintf("the entry for %s%s lacks signatures or needs, so it may accept other bugs",
 			d.Listed.Name, d.place()))
-	}
-	var names []string
-	partly := ""
-	for _, k := range d.Successors {
-		if k.Name == d.Listed.Name {
-			partly = "some seeds of "
-		} else {
-			names = append(names, k.Name)
-		}
-	}
-	if len(names) > 0 {
-		notes = append(notes, fmt.Sprintf("%s%s%s became %s; the entry still accepts those seeds", partly, d.Listed.Name,
-			d.place(), quantity.List(names)))
 	}
 	return notes
 }

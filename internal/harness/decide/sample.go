@@ -27,18 +27,6 @@ func (o Options) sampleOf(rows []*campaign.Row) sample {
 	return o.newSample(nameOf(rows), rows)
 }
 
-// sampleNamed picks the rows for which an entry was written, also if the suite has grown since. If they did not run, it
-// is sampleOf.
-func (o Options) sampleNamed(name string, rows []*campaign.Row) sample {
-	for _, had := range accepted.Suites() {
-		own := slices.DeleteFunc(slices.Clone(rows), func(row *campaign.Row) bool { return !had(row.Scenario.Word()) })
-		if len(own) > 0 && nameOf(own) == name {
-			return o.newSample(name, own)
-		}
-	}
-	return o.sampleOf(rows)
-}
-
 func (o Options) newSample(name string, rows []*campaign.Row) sample {
 	s := sample{name: name, rows: rows}
 	s.complete = !o.Partial && !slices.ContainsFunc(s.rows, func(row *campaign.Row) bool {

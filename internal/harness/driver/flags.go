@@ -82,7 +82,6 @@ func choose(c *campaign.Campaign, lock campaign.Description) error {
 		return fmt.Errorf("-picklock.oversleep %s: want true or false", oversleepFlag)
 	}
 	c.Brief = c.Oversleep
-	c.SpareEarlierGates(nil)
 	if name := scenarioFlag.String(); name != "" {
 		var chosen []*scenarios.Scenario
 		var names []string

@@ -41,9 +41,7 @@ func (tr *trial) seedCommand(row *campaign.Row, seeds string, warnings []string,
 		line += " -picklock.strict=" + strings.Join(warnings, ",")
 	}
 	if ignoreKnown {
-		if line += " -picklock.ignoreknown=true"; row.Sparing {
-			line += " -picklock.oversleep=false"
-		}
+		line += " -picklock.ignoreknown=true"
 	}
 	return line
 }

@@ -98,8 +98,8 @@ func (g *gate) replay(c RegressionCase) (Replay, error) {
 
 func (g *gate) entriesOf(name string) []impl.KnownDefect {
 	for _, lock := range g.Locks {
-		if lock.Name == name && lock.Known != nil {
-			return *lock.Known
+		if lock.Name == name {
+			return lock.Known
 		}
 	}
 	return nil
@@ -109,17 +109,15 @@ func (g *gate) entriesOf(name string) []impl.KnownDefect {
 // why the entry with its name does not.
 func accepts(entries []impl.KnownDefect, d cause.Defect) (remark string, accepts bool) {
 	for _, k := range entries {
-		switch fit := accepted.Match(k, d); {
-		case fit >= accepted.Renamed && k.Name == d.Name:
+		if accepted.Accepts(k, d) {
 			return "shows the accepted defect " + d.Name, true
-		case fit == accepted.Renamed:
-			remark, accepts = fmt.Sprintf("shows the accepted defect %s, which is now named %s", k.Name, d.Name), true
-		case fit == accepted.OtherSignature && !accepts:
+		}
+		if k.Name == d.Name {
 			remark = fmt.Sprintf("%s is accepted, but not with the signature %q", d.Name,
 				accepted.Add("", accepted.Uncovered(k, d)...))
 		}
 	}
-	return remark, accepts
+	return remark, false
 }
 
 // rowsOf gives each regression case a row of the result.

@@ -8,7 +8,7 @@ import (
 )
 
 func TestRegressionCaseAndEntries(t *testing.T) {
-	shown := cause.Defect{Name: "new", Formerly: "old", Signature: "TryLock: SET"}
+	shown := cause.Defect{Name: "new", Signature: "TryLock: SET"}
 	for _, test := range []struct {
 		known []impl.KnownDefect
 		want  bool
@@ -17,9 +17,9 @@ func TestRegressionCaseAndEntries(t *testing.T) {
 		{[]impl.KnownDefect{{Name: "new"}}, true},
 		{[]impl.KnownDefect{{Name: "new", Signatures: "Lock: SET; TryLock: SET"}}, true},
 		{[]impl.KnownDefect{{Name: "new", Signatures: "Lock: SET"}}, false},
-		{[]impl.KnownDefect{{Name: "old"}}, true},
+		{[]impl.KnownDefect{{Name: "old"}}, false},
 		{[]impl.KnownDefect{{Name: "old", Signatures: "TryLock: SET"}}, false},
-		{[]impl.KnownDefect{{Name: "old"}, {Name: "new", Signatures: "Lock: SET"}}, true},
+		{[]impl.KnownDefect{{Name: "new", Signatures: "Lock: SET"}, {Name: "new", Signatures: "TryLock: SET"}}, true},
 	} {
 		if remark, got := accepts(test.known, shown); got != test.want {
 			t.Errorf("%+v: got %v: %s", test.known, got, remark)

@@ -96,7 +96,7 @@ func (file *failureFile) retryOne(
 	one := campaign.Campaign{
 		Scenarios: []*scenarios.Scenario{s}, Implementations: []string{file.lock}, Locks: c.Locks,
 		Seeds: scenarios.Seeds{{First: seed, Last: seed}}, Transport: c.Transport, Strategy: c.Strategy,
-		Oversleep: c.Oversleep, Brief: c.Brief, Sparing: c.Sparing, NameDefects: true,
+		Oversleep: c.Oversleep, Brief: c.Brief, NameDefects: true,
 	}
 	rows, err := one.Run(ctx)
 	switch {

@@ -98,10 +98,9 @@ func HowToAccept(all []decide.Defect, lock campaign.Description) string {
 		if !d.Shows() || d.Row.Implementation != lock.Name || d.Entry.Place != "" {
 			continue
 		}
-		for _, k := range d.Entries() {
-			if text := line(d, k); !slices.Contains(lines, text) {
-				lines = append(lines, text)
-			}
+		text := line(d, d.Entry)
+		if d.Status != decide.Regressed && !slices.Contains(lines, text) { // no entry accepts a regression
+			lines = append(lines, text)
 		}
 		if i := slices.IndexFunc(decide.Showing(all), d.Same); i >= 0 && d.Alone != nil {
 			alternatives = append(alternatives, fmt.Sprintf("to accept defect %d and no other of its name, use instead: %s",
@@ -150,7 +149,7 @@ func countDifference(d decide.Defect, shared bool) string {
 }
 
 // EntryNotes says what has changed about the accepted defects without failing a lock, and gives the entries that
-// replace those of earlier releases. locks are the user-supplied ones.
+// replace imprecise ones. locks are the user-supplied ones.
 func EntryNotes(all []decide.Defect, locks ...campaign.Description) (lines []string) {
 	for _, d := range all {
 		if d.Part > slices.Min(partsOfEntry(all, d)) { // the notes are about the entry, which the parts share
@@ -170,11 +169,6 @@ func EntryNotes(all []decide.Defect, locks ...campaign.Description) (lines []str
 			lines[last] += ". Replace it by:\n" + s.line(*d.Exact)
 		case d.Exact != nil:
 			lines[last] += ". The exact entry for the seeds of this run is:\n" + s.line(*d.Exact)
-		case d.Successors != nil && d.Counted:
-			lines[last] += ". Replace it, and any entry with a name below, by:"
-			for _, k := range d.Successors {
-				lines[last] += "\n" + s.line(k)
-			}
 		}
 	}
 	return lines
@@ -199,8 +193,6 @@ func Accepted(all []decide.Defect) (lines []string) {
 		checked := fmt.Sprintf("%s; at most %d", d.Count(), accepted.Limit(d.Listed.Seeds))
 		if !d.Counted {
 			checked = "count not checked: the entry is for other seeds"
-		} else if limit := accepted.Limit(d.Listed.Seeds); d.Entry.Seeds > limit {
-			checked = fmt.Sprintf("at most %d by the checks of the release that counted them", limit)
 		} else if d.Entry.Seeds == d.Seeds {
 			checked = fmt.Sprintf("at most %d", accepted.Limit(d.Listed.Seeds))
 		}

@@ -37,13 +37,11 @@ func TestEntryInEachLanguage(t *testing.T) {
 func TestReplacementReadsAsBaseline(t *testing.T) {
 	k := pasted
 	k.Place, k.Signatures = "b.yaml:1:1", "pay(): race on {id}; pay(): SET on lock:{id}"
-	for _, d := range []decide.Defect{
-		{Counted: true, Successors: []campaign.KnownDefect{k}}, {Counted: true, Exact: &k}, {Exact: &k},
-	} {
+	for _, d := range []decide.Defect{{Counted: true, Exact: &k}, {Exact: &k}} {
 		d.Row, d.Status, d.Listed = &campaign.Row{}, decide.Accepted, impl.KnownDefect{Name: "stuck/leaked/crash"}
 		notes := EntryNotes([]decide.Defect{d})
 		_, entries, _ := strings.Cut(strings.Join(notes, "\n"), "\n")
-		b, err := campaign.ParseBaseline("b.yaml", []byte("defects:\n"+entries+"\n"))
+		b, err := campaign.ParseBaseline(nil, "b.yaml", []byte("defects:\n"+entries+"\n"))
 		if err != nil || len(b.Defects) != 1 || b.Defects[0].KnownDefect != k.KnownDefect || b.Defects[0].In != k.In {
 			t.Errorf("%s\nis read as %+v: %v", notes, b, err)
 		}

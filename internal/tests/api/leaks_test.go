@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock"
-	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
@@ -181,12 +180,11 @@ func TestEntriesForTwoLeaks(t *testing.T) {
 	for name, test := range map[string]struct {
 		signatures, needs string
 		unlisted          []string
-		counts            bool
 	}{
 		"name-only":    {},
-		"unattributed": {"unattributed", accepted.NeedsUnknown, nil, false},
-		"one":          {renews, accepted.NeedsUnknown, []string{watches}, true},
-		"both":         {renews + "; " + watches, accepted.NeedsUnknown, nil, true},
+		"unattributed": {"unattributed", accepted.NeedsUnknown, []string{renews, watches}},
+		"one":          {renews, accepted.NeedsUnknown, []string{watches}},
+		"both":         {renews + "; " + watches, accepted.NeedsUnknown, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			entry := picklock.Defect{Name: leakName, Signatures: test.signatures, Needs: test.needs, Reason: "a test"}
@@ -199,9 +197,6 @@ func TestEntriesForTwoLeaks(t *testing.T) {
 			}
 			if !slices.Equal(failing, test.unlisted) {
 				t.Errorf("%q fail, want %q", failing, test.unlisted)
-			}
-			if got := accepted.CountsSeed(impl.KnownDefect(entry), ""); got != test.counts {
-				t.Errorf("its count is a limit: %t, want %t", got, test.counts)
 			}
 		})
 	}

@@ -275,7 +275,7 @@ func (o *Observer) Finish() *evidence.Log {
 	o.ended = true
 	return &evidence.Log{
 		Outages: o.outages, Sessionless: o.sessionless,
-		Entries: finished(o.entries), Handshakes: finished(handshakes), Failovers: o.failovers, Libraries: o.libraries,
+		Entries: finished(o.entries), Handshakes: finished(handshakes), Failovers: o.failovers,
 		Blocked: o.blocked(), Background: o.background, Spawned: o.spawned, Qualified: o.keys.qualified(),
 		Disconnects: o.disconnects,
 	}

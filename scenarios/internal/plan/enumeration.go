@@ -150,7 +150,7 @@ func (e *Enumeration) Cases() (all []StepCase) {
 	}
 	all = append(all, e.cross(disturbances, roles)...)
 	all = slices.Concat(all, e.usedCases(all), e.cross(preemptions, roles))
-	if e.Version > 1 && len(all) > FormerLimit {
+	if e.Version > 1 && len(all) > rankingLimit {
 		all = repeatsLast(all)
 	}
 	return append(all, e.PeriodCases()...)

@@ -10,10 +10,10 @@ import (
 const suiteLimit = 5000
 
 // SeedsWithin returns the seeds of the cases that run under a limit. If there are more cases, those without a fault
-// come first, and so do those that the last release ran. A lower limit than the suite's selects what it always has.
+// come first, and so do the highest-ranked ones. Under a lower limit than the suite's, the ranking alone decides.
 func (e *Enumeration) SeedsWithin(limit int) scenarios.Seeds {
 	all := e.Cases()
-	if len(all) <= limit || limit < FormerLimit || e.Version < rankedVersion {
+	if len(all) <= limit || limit < rankingLimit || e.Version < rankedVersion {
 		return scenarios.SeedsUpTo(limit)
 	}
 	if limit < suiteLimit || e.Version == rankedVersion {
@@ -31,7 +31,7 @@ func (e *Enumeration) faultFreeFirst(limit int) scenarios.Seeds {
 			ranks[i] = 2
 		}
 	}
-	for seed := range e.rankedSeeds(FormerLimit).All() {
+	for seed := range e.rankedSeeds(rankingLimit).All() {
 		ranks[seed-1] = 0
 	}
 	return lowestRanks(ranks, limit)

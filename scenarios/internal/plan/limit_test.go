@@ -27,17 +27,17 @@ func largeProgram(t *testing.T, version, lockWrites int) *Enumeration {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if n := len(e.Cases()); n <= FormerLimit {
+	if n := len(e.Cases()); n <= rankingLimit {
 		t.Fatalf("there are only %d cases", n)
 	}
 	return e
 }
 
-func TestSurveyOf70aa7684KeepsItsRankedSeeds(t *testing.T) {
+func TestRankingKeepsLikelyCasesAndLockWrites(t *testing.T) {
 	for _, lockWrites := range []int{1, 10, mostSteps[RequestStep]} {
 		e := largeProgram(t, rankedVersion, lockWrites)
-		all, seeds := e.Cases(), slices.Collect(e.SeedsWithin(FormerLimit).All())
-		want := FormerLimit
+		all, seeds := e.Cases(), slices.Collect(e.SeedsWithin(rankingLimit).All())
+		want := rankingLimit
 		if lockWrites == mostSteps[RequestStep] {
 			want = len(all)
 		}
@@ -54,15 +54,15 @@ func TestSurveyOf70aa7684KeepsItsRankedSeeds(t *testing.T) {
 
 func TestEarlierSurveysAndSmallLimitsKeepTheFirstSeeds(t *testing.T) {
 	earlier, current := largeProgram(t, 3, 10), largeProgram(t, SurveyVersion, 10)
-	if got := earlier.SeedsWithin(FormerLimit); !slices.Equal(got, scenarios.SeedsUpTo(FormerLimit)) {
-		t.Errorf("a survey of 006e92f2 runs the seeds %v", got)
+	if got := earlier.SeedsWithin(rankingLimit); !slices.Equal(got, scenarios.SeedsUpTo(rankingLimit)) {
+		t.Errorf("a survey of version 3 runs the seeds %v", got)
 	}
 	if got := current.SeedsWithin(5); !slices.Equal(got, scenarios.SeedsUpTo(5)) {
 		t.Errorf("a limit of 5 runs the seeds %v", got)
 	}
 	sameName := func(a, b StepCase) bool { return a.Name() == b.Name() }
 	if !slices.EqualFunc(earlier.Cases(), current.Cases(), sameName) {
-		t.Error("the seeds name other cases than in a survey of 006e92f2")
+		t.Error("the seeds name other cases than in a survey of version 3")
 	}
 }
 
@@ -74,9 +74,9 @@ func TestLimitLeavesOutOnlyCasesWithAFault(t *testing.T) {
 	}
 	limit := len(all) - 50
 	seeds, lateRaces := slices.Collect(e.faultFreeFirst(limit).All()), 0
-	for seed := range e.rankedSeeds(FormerLimit).All() {
+	for seed := range e.rankedSeeds(rankingLimit).All() {
 		if !slices.Contains(seeds, seed) {
-			t.Errorf("%s is left out, although 70aa7684 ran it", all[seed-1].Name())
+			t.Errorf("%s is left out, although it ranks high", all[seed-1].Name())
 		}
 	}
 	for i, c := range all {
@@ -95,7 +95,7 @@ func TestLimitLeavesOutOnlyCasesWithAFault(t *testing.T) {
 
 func TestOwnLimitKeepsItsCases(t *testing.T) {
 	earlier, current := largeProgram(t, rankedVersion, 10), largeProgram(t, SurveyVersion, 10)
-	for _, limit := range []int{FormerLimit, FormerLimit + 20} {
+	for _, limit := range []int{rankingLimit, rankingLimit + 20} {
 		if got, want := current.SeedsWithin(limit), earlier.SeedsWithin(limit); !slices.Equal(got, want) {
 			t.Errorf("a limit of %d runs the seeds %v, want %v", limit, got, want)
 		}

@@ -2,7 +2,7 @@ package plan
 
 import "strings"
 
-// repeatsLast gives the repeats the last seeds. It applies beyond FormerLimit, whatever limit the scenario has, since
+// repeatsLast gives the repeats the last seeds. It applies beyond rankingLimit, whatever limit the scenario has, since
 // a seed must keep its case under any limit.
 func repeatsLast(all []StepCase) []StepCase {
 	var first, repeats []StepCase

@@ -18,14 +18,14 @@ func TestTheLimitCutsRepeatedLines(t *testing.T) {
 		t.Fatal(err)
 	}
 	all, met := e.Cases(), map[[2]string]bool{}
-	if len(all) <= FormerLimit {
+	if len(all) <= rankingLimit {
 		t.Fatalf("there are only %d cases", len(all))
 	}
 	for i, c := range all {
 		if c.Step == nil {
 			continue
 		}
-		if meeting := [2]string{c.Step.Source, c.Disturbance()}; i < FormerLimit {
+		if meeting := [2]string{c.Step.Source, c.Disturbance()}; i < rankingLimit {
 			met[meeting] = true
 		} else if !met[meeting] {
 			t.Errorf("%s is cut, and no other case has %v", c.Name(), meeting)

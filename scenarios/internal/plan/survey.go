@@ -10,8 +10,8 @@ import (
 
 // Survey is what base runs have shown of a program. Its enumerated cases are a pure function of this.
 type Survey struct {
-	// Version is up to SurveyVersion, and 0 in a survey of 4511a4a1. Journals name cases by their seeds, so a survey
-	// keeps the cases of its release.
+	// Version is up to SurveyVersion, and says which cases the steps get. A journal names cases by their seeds and does
+	// not list those that have not run, so only the version tells whether it is complete.
 	Version int `json:"version,omitzero"`
 	// Edition is that of the release that made the survey, and 0 if its steps lack their keys.
 	Edition int `json:"edition,omitzero"`

@@ -1,32 +1,18 @@
 package plan
 
-import (
-	"slices"
+import "github.com/picklock-dev/picklock/scenarios"
 
-	"github.com/picklock-dev/picklock/scenarios"
-)
+// A journal names its results by their place among the ranked cases, so a change to the ranking needs a new
+// SurveyVersion.
 
-// This file recalls which cases earlier releases ran under a limit. Those must go on running, a journal names its
-// results by their place among them, and an accepted entry lists only what they have shown.
+// rankingLimit is the lowest limit under which cases are ranked. Under a lower one the first cases run.
+const rankingLimit = 600
 
-// FormerLimit is how many cases ran by default up to 70aa7684.
-const FormerLimit = 600
-
-// rankedVersion is that of the surveys of 70aa7684, which ranked the cases. Earlier releases ran the first ones.
+// rankedVersion is the first version of surveys whose cases are ranked.
 const rankedVersion = 4
 
-// leastOthers is how many further cases ran if the essential ones used up the limit.
+// leastOthers is how many further cases run if the essential ones use up the limit.
 const leastOthers = 60
-
-// RanInEachRelease reports whether the default seeds of all earlier releases had a case.
-func (e *Enumeration) RanInEachRelease(seed uint64) bool {
-	if seed > FormerLimit {
-		return false
-	}
-	return slices.ContainsFunc(e.rankedSeeds(FormerLimit), func(r scenarios.SeedRange) bool {
-		return r.First <= seed && seed <= r.Last
-	})
-}
 
 // rankedSeeds are the essential cases, however many they are, and then the most likely ones up to a limit.
 func (e *Enumeration) rankedSeeds(limit int) scenarios.Seeds {

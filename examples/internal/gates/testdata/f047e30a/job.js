@@ -1,4 +1,4 @@
-// A gate that passed with 2dcf3828.
+// The entries are those that f047e30a printed.
 const { randomUUID } = require('node:crypto');
 const { Redis } = require('ioredis');
 
@@ -8,8 +8,8 @@ exports.options = {
   lease: 30_000,
   longest: 10_000,
   known: [
-    { name: 'overlap/unlocked/error', seeds: 21, signatures: 'connect failed; job: SET failed', needs: 'a fault', reason: 'the report is idempotent' },
-    { name: 'overlap/unlocked/no-request', seeds: 4, signatures: 'job', needs: 'a severe fault', reason: 'the report is idempotent' },
+    { name: 'overlap/unlocked/error', seeds: 23, signatures: 'connect failed; job: SET failed', needs: 'a fault', reason: 'the work is idempotent' },
+    { name: 'overlap/unlocked/no-request', seeds: 2, signatures: 'job', needs: 'a severe fault', reason: 'the work is idempotent' },
   ],
 };
 exports.job = (m) => {

@@ -1,4 +1,4 @@
-# A gate that passed with 2dcf3828.
+# The entries are those that f047e30a printed.
 import redis
 
 
@@ -6,7 +6,7 @@ class Job:
     lease, longest = 30, 5  # seconds
     calls = [("pay", "order-1")]
     known = [
-        {"name": "data/stale/unlocked-read", "seeds": 0, "signatures": "pay(): race on charges:{id}", "needs": "no fault", "reason": "the provider drops a second charge"},
+        {"name": "data/stale/unlocked-read", "seeds": 0, "signatures": "pay(): race on charges:{id}", "needs": "no fault", "reason": "the work is idempotent"},
     ]
 
     def __init__(self, m):
