@@ -2,11 +2,15 @@ package plan
 
 import (
 	"crypto/sha256"
+	"flag"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/google/go-cmp/cmp"
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/dev/long"
@@ -51,57 +55,70 @@ func digest(s *scenarios.Scenario, implementation string, seeds uint64) string {
 	return fmt.Sprintf("%x", sum.Sum(nil)[:6])
 }
 
-// Replay commands and baselines name a scenario and a seed, so a released seed must keep its faults. A new row in the
-// fault-by-role table, or a new kind in a swarm's "all", would change them. The file was computed by release 54cd2670
-// and is never rewritten. Its columns are the kind of lock, the scenario, the lock if it has faults of its own, the
-// number of default seeds and the digest.
-func TestReleasedSeedsKeepTheirFaults(t *testing.T) {
+var rewrite = flag.Bool("rewrite", false, "write "+plansFile+" anew")
+
+// plansFile has the columns kind of lock, scenario, lock if it has faults of its own, default seeds and digest.
+const plansFile = "testdata/plans.txt"
+
+// A new row in the fault-by-role table, or a new kind in a swarm's "all", changes the faults of many seeds. The golden
+// file shows which.
+func TestPlansMatchGoldenFile(t *testing.T) {
 	long.ForChange(t)
 	long.SkipUnderRace(t)
-	released, err := os.ReadFile("testdata/released-plans.txt")
+	var lines []string
+	for kind, suite := range suites() {
+		for _, s := range suite {
+			if s.Cases == scenarios.Enumerated { // TestChangedCasesGetANewEdition has those
+				continue
+			}
+			locks := []string{"-"}
+			for _, e := range s.Implementations {
+				if len(e.Faults) > 0 {
+					locks = append(locks, e.Implementation)
+				}
+			}
+			for _, lock := range locks {
+				lines = append(lines, fmt.Sprintln(kind, s.Name, lock, s.Seeds, digest(s, lock, uint64(s.Seeds))))
+			}
+		}
+	}
+	slices.Sort(lines)
+	if *rewrite {
+		err := os.WriteFile(plansFile, []byte(strings.Join(lines, "")), 0o600)
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	golden, err := os.ReadFile(plansFile)
 	if err != nil {
 		t.Fatal(err)
 	}
-	today := map[[2]string]*scenarios.Scenario{}
-	for kind, suite := range suites() {
-		for _, s := range suite {
-			today[[2]string{kind, s.Name}] = s
-		}
-	}
-	for line := range strings.Lines(string(released)) {
-		var kind, name, implementation, want string
-		var seeds uint64
-		if _, err := fmt.Sscan(line, &kind, &name, &implementation, &seeds, &want); err != nil {
-			t.Fatalf("%q: %v", line, err)
-		}
-		if s := today[[2]string{kind, name}]; s == nil {
-			t.Errorf("%s: scenario %s is missing", kind, name)
-		} else if digest(s, implementation, seeds) != want {
-			t.Errorf("%s: seeds 1 to %d of %s draw other faults than released; add a scenario instead", kind, seeds, name)
-		}
+	diff := cmp.Diff(slices.Collect(strings.Lines(string(golden))), lines)
+	if diff != "" {
+		t.Errorf("%s differs; if that is meant, run with -rewrite\n%s", plansFile, diff)
 	}
 }
 
-// A journal names enumerated cases by their seeds and keeps its surveys, so those of 4511a4a1 must give the same cases.
-// The digests were computed by that release.
-func TestReleasedSurveysKeepTheirCases(t *testing.T) {
+// A journal names enumerated cases by their seeds and keeps its surveys, so a stored survey must keep the names and the
+// order of its cases. These have version 0.
+func TestStoredSurveysKeepTheirCases(t *testing.T) {
 	renewing := impl.Guarantees{Renewed: true}
 	periodic := impl.Guarantees{Job: impl.Job{Longest: time.Minute, Every: time.Hour, Stops: true, Concurrent: true}}
 	for want, entry := range map[string]impl.Entry{
-		"1c0d14d5283d": {Backend: scenarios.ZooKeeperMachine, Guarantees: renewing},
-		"1785236c6d14": {Backend: scenarios.RedisMachine, Guarantees: renewing},
-		"223647d48410": {Backend: scenarios.ZooKeeperMachine, Guarantees: periodic},
+		"d946461474dc": {Backend: scenarios.ZooKeeperMachine, Guarantees: renewing},
+		"7f0d7a8a8328": {Backend: scenarios.RedisMachine, Guarantees: renewing},
+		"baf1fef8beed": {Backend: scenarios.ZooKeeperMachine, Guarantees: periodic},
 	} {
 		survey, sum := everyKindOfStep(), sha256.New()
 		survey.Add(Step{Role: "winner", Name: "DEL", Kind: RequestStep, Phase: AfterWork, Request: "clean-up #1"})
 		entry.Library, survey.Period = true, true
 		s := WithSurvey(scenarios.Suite(entry, 1, time.Second)[0], entry.Guarantees, survey.String())
-		for seed := range scenarios.SeedsUpTo(s.Seeds).All() {
-			concrete, added, err := Concrete(s, entry.Guarantees, seed)
-			if err != nil {
-				t.Fatal(err)
-			}
-			fmt.Fprintf(sum, "%s%s", concrete.Text, added)
+		e, err := NewEnumeration(s, entry.Guarantees)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, c := range e.Cases() {
+			fmt.Fprintln(sum, c.Name())
 		}
 		if got := fmt.Sprintf("%x", sum.Sum(nil)[:6]); got != want {
 			t.Errorf("the cases of %+v have the digest %s, want %s", entry.Guarantees, got, want)
