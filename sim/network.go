@@ -499,15 +499,23 @@ func messageClass(kind messageKind) messageKind {
 	return kind
 }
 
+// text is what a trace shows of a message. It never has the bytes of a request, since only a Service can tell which
+// of them are credentials.
 func (m *Message) text() string {
 	switch {
 	case messageClass(m.kind) != messageData:
 		return messageNames[m.kind]
-	case !m.Reply && len(m.Args) > 0:
-		return strings.Join(m.Requests()[0], " ")
-	default:
+	case m.Reply:
 		return fmt.Sprintf("%q", m.raw)
 	}
+	var requests []string
+	for _, words := range m.Requests() {
+		requests = append(requests, strings.Join(words, " "))
+	}
+	if requests == nil {
+		return fmt.Sprintf("%d bytes", len(m.raw))
+	}
+	return strings.Join(requests, "; ")
 }
 
 // arrive delivers a message, in its turn if the machine has a Processor.

@@ -14,9 +14,9 @@ import (
 type Service interface {
 	// Accept is told of each new connection and returns what handles it.
 	Accept(conn *ServiceConn) Session
-	// Describe names a request for traces and faults: its command and arguments. It returns nil for bytes that are
-	// not exactly one whole request; such segments are traced as raw bytes. The strings must not share memory with
-	// request; the slice may be used again at the next call.
+	// Describe names a request for traces and faults: its command and arguments, without credentials. It returns nil
+	// for bytes that are not exactly one whole request. The strings must not share memory with request; the slice may be
+	// used again at the next call.
 	Describe(request []byte) []string
 	// Restart is told that the machine came back after a crash: with its data, or empty. All sessions are gone.
 	Restart(empty bool)

@@ -305,7 +305,7 @@ func unknownSubcommand(args []string) string {
 // unknownCommand words the refusal of a command that does not exist, with the first arguments as Redis shows them.
 func unknownCommand(args []string) string {
 	shown := ""
-	for _, arg := range args[1:] {
+	for _, arg := range withoutCredentials(args)[1:] {
 		if len(shown) < 128 {
 			shown += "'" + clip(arg, 128-len(shown)) + "' "
 		}

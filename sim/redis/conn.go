@@ -263,8 +263,8 @@ func (c *conn) observe(args []string, start int) {
 	unavailable := c.unavailable && c.out[start] == '-' // a script can catch the error
 	c.server.woken, c.effect, c.unavailable = 0, asReplied, false
 	hook(Executed{
-		Conn: id, Args: args, Raw: c.out[start:], Nested: c.scripted || c.executing, Woken: woken, effect: effect,
-		Unavailable: unavailable,
+		Conn: id, Args: withoutCredentials(args), Raw: c.out[start:], Nested: c.scripted || c.executing, Woken: woken,
+		effect: effect, Unavailable: unavailable,
 	})
 }
 

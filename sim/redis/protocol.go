@@ -95,5 +95,5 @@ func describe(request []byte) []string {
 	if len(words) > 2 && strings.HasSuffix(strings.ToLower(words[0]), "subscribe") {
 		slices.Sort(words[1:])
 	}
-	return words
+	return withoutCredentials(words)
 }

@@ -219,10 +219,7 @@ func isTraced(trace []sim.Entry, e *evidence.Entry) error {
 
 // asks reports whether a message has the request. The trace gives a pipeline as quoted bytes.
 func asks(text string, e *evidence.Entry) bool {
-	if raw, err := strconv.Unquote(text); err == nil {
-		return has(raw, e.Args) || onZooKeeper(raw) && has(raw, e.Args[1:min(len(e.Args), 2)])
-	}
-	return strings.HasPrefix(text, e.Args[0]) && has(text, e.Args)
+	return strings.Contains("; "+text, "; "+e.Args[0]) && has(text, e.Args)
 }
 
 // answers reports whether a message has the reply.
