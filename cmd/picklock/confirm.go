@@ -45,9 +45,9 @@ about the connection, such as PING and INFO. Numbers of 50 or more may differ by
 freely. On ZooKeeper, it compares watch events too, but no times or zxids.
 
 It starts one redis-server per simulated server, or Debian's ZooKeeper. Servers
-given with --redis or --zookeeper must be empty, and are left empty. Redis
-requests are sent in real time, so shrink the run first. An expired ZooKeeper
-session is closed explicitly.
+given with --redis or --zookeeper must be empty, in every database, and are left
+empty. Redis requests are sent in real time, so shrink the run first. An expired
+ZooKeeper session is closed explicitly.
 
 Exit codes:
   0   confirmed: the compared replies match

@@ -65,8 +65,9 @@ func (r *Result) String() string {
 		quantity.Plural(r.Requests, "request"), quantity.Plural(r.Connections, "connection"))
 }
 
-// Redis asks real Redis servers, one for each that the run had. They must be empty, and are empty again afterwards. An
-// address is a host and a port, or the path of a socket. An error says that a server could not be asked.
+// Redis asks real Redis servers, one for each that the run had. All their databases must be empty, and are empty
+// again afterwards. An address is a host and a port, or the path of a socket. An error says that a server could not be
+// asked.
 func Redis(
 	ctx context.Context, clock clockwork.Clock, addresses []string, exchanges []runner.Exchange,
 ) (*Result, error) {
@@ -170,15 +171,21 @@ func (r *asking) begin(ctx context.Context, exchanges []runner.Exchange) error {
 	r.watch = map[string]*goredis.Client{}
 	for i, server := range servers {
 		client := r.client(r.addresses[i])
-		keys, err := client.DBSize(ctx).Result()
+		information, err := client.InfoMap(ctx, "keyspace").Result()
 		if err != nil {
 			return fmt.Errorf("%s: no Redis responds there: %w", r.addresses[i], err)
 		}
-		if keys > 0 {
-			return fmt.Errorf("%s: it holds %s, and must be empty", r.addresses[i], quantity.Plural(keys, "key"))
+		used, listed := information["Keyspace"]
+		if !listed {
+			return fmt.Errorf("%s: INFO keyspace does not show that it is empty: name another server", r.addresses[i])
+		} else if len(used) > 0 {
+			return fmt.Errorf("%s: it has keys in %s, and must be empty", r.addresses[i],
+				quantity.List(slices.Sorted(maps.Keys(used))))
 		}
-		client.ScriptFlush(ctx)
 		r.watch[server] = client
+	}
+	for _, server := range servers {
+		r.watch[server].ScriptFlush(ctx)
 	}
 	information, err := r.watch[servers[0]].Info(ctx, "server").Result()
 	_, version, _ := strings.Cut(information, "redis_version:")
@@ -191,7 +198,7 @@ func (r *asking) begin(ctx context.Context, exchanges []runner.Exchange) error {
 // empty takes away what the run has left.
 func (r *asking) empty(ctx context.Context) {
 	for _, client := range r.watch { // order-free: each is emptied by itself
-		client.FlushDB(ctx)
+		client.FlushAll(ctx)
 		client.ScriptFlush(ctx)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/jonboulle/clockwork"
+	"github.com/redis/go-redis/v9"
 
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/realserver"
@@ -88,6 +89,28 @@ func TestRedisDiffers(t *testing.T) {
 	again, err := confirm.Redis(t.Context(), clockwork.NewRealClock(), []string{server}, exchanges)
 	if err != nil || !again.Confirmed() {
 		t.Errorf("the server was not left empty: %v, %v", again, err)
+	}
+}
+
+func TestRedisWithAnotherDatabase(t *testing.T) {
+	server := realserver.NewNetwork(t).Redis()
+	exchanges := []runner.Exchange{
+		{Server: "redis", Conn: 1, Args: []string{"SELECT", "1"}, Reply: "OK"},
+		{Server: "redis", Conn: 1, Args: []string{"SET", "report", "ours"}, Reply: "OK"},
+	}
+	other := redis.NewClient(&redis.Options{Addr: server.Direct, DB: 1})
+	defer other.Close()
+	result, err := confirm.Redis(t.Context(), clockwork.NewRealClock(), []string{server.Direct}, exchanges)
+	if left := other.DBSize(t.Context()).Val(); err != nil || !result.Confirmed() || left != 0 {
+		t.Fatalf("got %v, %v, and %d keys are left", result, err, left)
+	}
+	other.Set(t.Context(), "report", "theirs", 0)
+	_, err = confirm.Redis(t.Context(), clockwork.NewRealClock(), []string{server.Direct}, exchanges)
+	if err == nil || !strings.Contains(err.Error(), "it has keys in db1, and must be empty") {
+		t.Errorf("got %v", err)
+	}
+	if value := other.Get(t.Context(), "report").Val(); value != "theirs" {
+		t.Errorf("their key has the value %q", value)
 	}
 }
 
