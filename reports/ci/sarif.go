@@ -187,13 +187,18 @@ func sarifInvocationOf(c *Campaign) sarifInvocation {
 	cutShort := c.Unknown() && len(c.unfinished()) > 0
 	invocation := sarifInvocation{ExecutionSuccessful: c.Complete && !cutShort, ExitCode: c.ExitCode}
 	for _, g := range c.Gaps {
-		n := sarifNotification{sarifReference{visible.Line(g.Kind)}, Note, sarifMessage{visible.Line(g.words())}}
+		n := sarifNotification{sarifReference{visible.Line(g.Kind)}, Note, sarifText(visible.Line(g.words()))}
 		if g.Blocking {
 			n.Level = Warning
 		}
 		invocation.Notifications = append(invocation.Notifications, n)
 	}
 	return invocation
+}
+
+// sarifText doubles braces, which would otherwise enclose a placeholder (section 3.11.5 of SARIF 2.1.0).
+func sarifText(text string) sarifMessage {
+	return sarifMessage{strings.NewReplacer("{", "{{", "}", "}}").Replace(text)}
 }
 
 func sarifRuleOf(id string) sarifRule {
@@ -203,9 +208,9 @@ func sarifRuleOf(id string) sarifRule {
 			cmp.Or(checker.Property(id).About(), "see the message") + "."
 	}
 	return sarifRule{
-		ID: id, ShortDescription: sarifMessage{strings.ReplaceAll(id, "-", " ")},
-		FullDescription: sarifMessage{description},
-		Help:            sarifMessage{description + " The command in the message reproduces it."},
+		ID: id, ShortDescription: sarifText(strings.ReplaceAll(id, "-", " ")),
+		FullDescription: sarifText(description),
+		Help:            sarifText(description + " The command in the message reproduces it."),
 	}
 }
 
@@ -216,7 +221,7 @@ func sarifOf(x placed, rule string, index int) sarifResult {
 	}
 	file, line := x.location()
 	result := sarifResult{
-		RuleID: rule, RuleIndex: index, Level: string(x.problem.Severity), Message: sarifMessage{text},
+		RuleID: rule, RuleIndex: index, Level: string(x.problem.Severity), Message: sarifText(text),
 		Locations: []sarifLocation{{
 			Physical: sarifPhysical{sarifArtifact{fileURI(file)}, sarifRegion{line}},
 			Logical: []sarifLogical{{

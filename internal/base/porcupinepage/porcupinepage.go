@@ -1,4 +1,5 @@
-// Package porcupinepage makes Porcupine's visualization of a history deterministic.
+// Package porcupinepage makes Porcupine's visualization of a history deterministic, and keeps its text from
+// being read as markup.
 package porcupinepage
 
 import (
@@ -47,6 +48,16 @@ func (p *searchPartition) sort() {
 	p.Largest = longest
 }
 
+// escape turns the states into HTML, since Porcupine's script assigns them to innerHTML. It does the same with the
+// metadata of an operation, which no model here has. All other text goes to textContent.
+func (p *searchPartition) escape() {
+	for _, order := range p.PartialLinearizations {
+		for i := range order {
+			order[i].StateDescription = html.EscapeString(order[i].StateDescription)
+		}
+	}
+}
+
 // Write copies a page that Porcupine has drawn, and sorts its partial linearizations. Porcupine takes them from a map,
 // so two pages of one history would differ.
 func Write(w io.Writer, page []byte) error {
@@ -63,6 +74,7 @@ func Write(w io.Writer, page []byte) error {
 	}
 	for i := range data.Partitions {
 		data.Partitions[i].sort()
+		data.Partitions[i].escape()
 	}
 	text, err := json.Marshal(data)
 	if err != nil {
