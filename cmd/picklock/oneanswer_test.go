@@ -40,7 +40,10 @@ func TestEveryCommandAgreesWithTheTable(t *testing.T) {
 		if got := unexcusedIn(t, document); !maps.Equal(got, table) {
 			t.Errorf("%s: check gives %v, and the table %v", dir, got, table)
 		}
-		text, _ := run(t, folder, "check", dir)
+		text, code := run(t, folder, "check", dir)
+		if regexp.MustCompile(`(?m)^violated `).MatchString(text) != (code == 1) {
+			t.Errorf("%s: check exits with %d after\n%s", dir, code, text)
+		}
 		for _, property := range []checker.Property{checker.MutualExclusion, checker.Linearizability} {
 			row := regexp.MustCompile(`(?m)^(\w+) +` + string(property) + ` `).FindStringSubmatch(text)
 			if row == nil || table != nil && row[1] != string(table[property]) || table == nil && row[1] == "violated" {

@@ -104,7 +104,7 @@ func (c *checked) shownVerdicts() []checker.Verdict {
 // code is the file's exit code. Unknown is not a pass, except for a secondary property that nobody asked for.
 func (c *checked) code() int {
 	code := cli.ExitExpected
-	for _, v := range c.Verdicts {
+	for _, v := range slices.Concat(c.Verdicts, c.shownVerdicts()) {
 		switch {
 		case v.Disagreement:
 			return cli.ExitInternal
@@ -167,8 +167,8 @@ func (c *checked) write(out io.Writer) {
 	} else {
 		cli.WriteLine(out, "  model: ", model)
 	}
-	if c.overlap != nil && c.code() != cli.ExitViolation {
-		fmt.Fprintln(out, "  as in compare, nothing is excused; the exit code is that of a CI check")
+	if c.overlap != nil {
+		fmt.Fprintln(out, "  as in compare, nothing is excused")
 	}
 	for _, assumed := range c.Assumed {
 		cli.WriteLine(out, "  assumed: ", assumed)
