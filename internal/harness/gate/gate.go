@@ -17,6 +17,8 @@ type Result struct {
 	Replays []Replay
 	// Baseline is the one that applied, which is the new one after Options.WriteBaseline. It may be nil.
 	Baseline *campaign.Baseline
+	// BaselineUnwritten says that Options.WriteBaseline has not been written, since the campaign is incomplete.
+	BaselineUnwritten bool
 	// Recorded says what Options.WriteRecord has done.
 	Recorded string
 	// Gone are the failures of the last run that no longer occur.
@@ -49,7 +51,11 @@ func Run(ctx context.Context, o Options) (r Result, err error) {
 	if err != nil {
 		return r, err
 	}
-	if r.Baseline, err = g.writeBaseline(rows); err != nil {
+	r.Baseline, r.BaselineUnwritten = g.Campaign.Baseline, g.WriteBaseline != "" && !isComplete(rows)
+	if g.WriteBaseline != "" && !r.BaselineUnwritten {
+		r.Baseline, err = g.writeBaseline(rows)
+	}
+	if err != nil {
 		return r, err
 	}
 	if r.Result, err = g.decideAndSpendBudget(ctx, rows, r.Besides); err != nil {

@@ -7,7 +7,6 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/explain/passing"
-	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -55,25 +54,4 @@ func updateRecord(file string, now passing.Records) (string, error) {
 		text += fmt.Sprintf(", and removed %d that failed or no longer ran", dropped)
 	}
 	return visible.Line(text + "; commit that file"), nil
-}
-
-// writeBaseline accepts the defects of the rows if that was asked for, and judges the rows under the new baseline. It
-// returns the baseline that applies from then on.
-func (g *gate) writeBaseline(rows []*campaign.Row) (*campaign.Baseline, error) {
-	c := &g.Campaign
-	if g.WriteBaseline == "" {
-		return c.Baseline, nil
-	}
-	reason := "recorded by picklock " + artifact.Version() + "; no reason given yet"
-	err := passing.WriteFile(g.WriteBaseline, decide.Accepting(c.Baseline, rows, g.decideOptions(), reason).String())
-	if err == nil {
-		c.Baseline, err = campaign.ReadBaselineFor(c.Locks, g.WriteBaseline)
-	}
-	if err != nil {
-		return nil, &WriteError{"write-baseline", err}
-	}
-	for _, row := range rows {
-		row.Rejudge(c.Baseline)
-	}
-	return c.Baseline, nil
 }
