@@ -3,15 +3,11 @@ package reports
 import (
 	"bytes"
 	"cmp"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
@@ -79,155 +75,7 @@ const (
 	plotsFolder  = "plots"
 	shrunkFolder = "shrunk" // the folder of the same violation, shrunk
 	dataFolder   = "data"
-	sumsFile     = ".sha256" // of the files that a person may edit, as sha256sum reads it
 )
-
-// editable are the files that tell how to run again, and that somebody may change for that.
-var editable = []string{replayFile, scenarioFile, scriptFile}
-
-// runFiles lists all that a run's folder can hold. A folder with anything else in it is somebody else's.
-var runFiles = []string{
-	replayFile, historyFile, traceFile, verdictFile, storyFile, scenarioFile, scriptFile, pageFile, diagramFile,
-	sequenceFile, searchFile, plotsFolder, dataFolder, shrunkFolder, sumsFile, outputFile,
-}
-
-// WriteFolder writes a run's folder. It is written beside dir under another name and renamed once it is complete, so
-// that dir never holds half a run. Parent folders are made. What stands there is replaced if Replaceable allows it.
-func WriteFolder(dir string, run Run) error {
-	if err := writeFolder(filepath.Clean(dir), run); err != nil {
-		return fmt.Errorf("cannot write the run's directory %s: %w", dir, err)
-	}
-	return nil
-}
-
-func writeFolder(dir string, run Run) (err error) {
-	if run.Timeline == nil {
-		return errors.New("the run has no history")
-	}
-	if dir, err = resolve(dir); err != nil {
-		return err
-	}
-	if err := Replaceable(dir); err != nil {
-		return err
-	}
-	made, err := makeParents(filepath.Dir(dir))
-	defer func() {
-		if err != nil {
-			for _, parent := range slices.Backward(made) {
-				_ = os.Remove(parent) // fails, rightly, once somebody else has put something there
-			}
-		}
-	}()
-	if err != nil {
-		return disk.Plain(err)
-	}
-	partial, err := disk.MakeBeside(dir, "partial", makeFolder)
-	if err != nil {
-		return disk.Plain(err)
-	}
-	defer func() {
-		if err != nil {
-			_ = os.RemoveAll(partial)
-		}
-	}()
-	if err := fill(partial, run); err != nil {
-		return err
-	}
-	return replace(dir, partial)
-}
-
-// resolve follows a link, so that what it points to is replaced and not the link.
-func resolve(dir string) (string, error) {
-	target, err := filepath.EvalSymlinks(dir)
-	switch {
-	case err == nil:
-		return filepath.Abs(target)
-	case errors.Is(err, fs.ErrNotExist):
-		return filepath.Abs(dir)
-	}
-	return "", disk.Plain(err)
-}
-
-// Replaceable refuses a folder that is not as a run has left it: it holds something else, or one of the files by which
-// the run, or its shrunk form, is run again was edited. An empty folder, or none, may be replaced.
-func Replaceable(dir string) error {
-	entries, err := os.ReadDir(dir)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	if err != nil {
-		return disk.Plain(err)
-	}
-	for _, entry := range entries {
-		if !slices.Contains(runFiles, entry.Name()) {
-			return fmt.Errorf("it holds %s, which no run has written: name another directory or move it away",
-				entry.Name())
-		}
-	}
-	if sums, err := os.ReadFile(filepath.Join(dir, sumsFile)); err == nil {
-		for _, name := range editable {
-			if text, err := os.ReadFile(filepath.Join(dir, name)); err == nil && !bytes.Contains(sums, []byte(sum(name, text))) {
-				return fmt.Errorf("its %s has been edited: name another directory or move it away", name)
-			}
-		}
-	}
-	if slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == shrunkFolder }) {
-		if err := Replaceable(filepath.Join(dir, shrunkFolder)); err != nil {
-			return fmt.Errorf("in its directory %s: %w", shrunkFolder, err)
-		}
-	}
-	return nil
-}
-
-// sum is the line of a file in sumsFile.
-func sum(name string, text []byte) string { return fmt.Sprintf("%x  %s\n", sha256.Sum256(text), name) }
-
-// writeSums writes down what the files are that somebody may edit.
-func (f *filler) writeSums() {
-	var sums strings.Builder
-	for _, name := range editable {
-		if text, err := os.ReadFile(filepath.Join(f.dir, name)); err == nil {
-			sums.WriteString(sum(name, text))
-		}
-	}
-	f.write(sumsFile, sums.Len() > 0, disk.Text(sums.String()))
-}
-
-// makeParents makes a folder and its parents, and tells which of them were not there, outermost first.
-func makeParents(dir string) (made []string, err error) {
-	for p := dir; ; p = filepath.Dir(p) {
-		if _, err := os.Lstat(p); err == nil || p == filepath.Dir(p) {
-			break
-		}
-		made = append(made, p)
-	}
-	slices.Reverse(made)
-	return made, os.MkdirAll(dir, 0o777)
-}
-
-func makeFolder(name string) error { return os.Mkdir(name, 0o777) }
-
-// replace puts a complete folder in the place of dir. If that fails, the folder that was there is put back.
-func replace(dir, complete string) error {
-	if _, err := os.Lstat(dir); errors.Is(err, fs.ErrNotExist) {
-		return disk.Plain(os.Rename(complete, dir))
-	}
-	away, err := disk.MakeBeside(dir, "old", makeFolder)
-	if err != nil {
-		return disk.Plain(err)
-	}
-	old := filepath.Join(away, "run")
-	if err = os.Rename(dir, old); err == nil {
-		if err = os.Rename(complete, dir); err != nil {
-			err = errors.Join(err, os.Rename(old, dir))
-		}
-	}
-	if err != nil {
-		_ = os.Remove(away) // fails, rightly, where the old folder could not be put back
-		return disk.Plain(err)
-	}
-	return disk.Plain(os.RemoveAll(away))
-}
 
 // filler writes the files of a run into a folder. After an error it writes nothing more.
 type filler struct {
@@ -244,9 +92,12 @@ func (f *filler) write(name string, wanted bool, write func(io.Writer) error) {
 	}
 }
 
-// fill writes all files of a run. A trace that cannot be read is worth keeping all the same: page and plots then show
-// what the history tells, and the page says why.
-func fill(dir string, run Run) error {
+// Draft writes all files of a run into an empty directory. A trace that cannot be read is worth keeping all the same:
+// page and plots then show what the history tells, and the page says why.
+func Draft(dir string, run Run) error {
+	if run.Timeline == nil {
+		return errors.New("the run has no history")
+	}
 	f := &filler{dir: dir}
 	f.write(replayFile, run.Replay != "", disk.Text(run.Replay))
 	f.write(historyFile, true, func(w io.Writer) error { return history.Encode(w, run.Timeline.History) })
@@ -256,7 +107,6 @@ func fill(dir string, run Run) error {
 	f.write(scenarioFile, run.Scenario != nil, disk.Text(string(run.Scenario)))
 	f.write(scriptFile, run.Script != "", disk.Text(run.Script))
 	f.write(outputFile, run.Output != "", disk.Text(run.Output))
-	f.writeSums()
 	if f.err != nil {
 		return f.err
 	}

@@ -72,7 +72,7 @@ func TestWriteFolder(t *testing.T) {
 	if err := WriteFolder(dir, run); err != nil {
 		t.Fatal(err)
 	}
-	want := append([]string{sumsFile}, dataFiles...)
+	want := append([]string{".sha256"}, dataFiles...)
 	want = append(want, historyFile, searchFile, "plots/", "plots/events.txt")
 	want = append(want, replayFile, pageFile, scenarioFile, sequenceFile, diagramFile, storyFile, traceFile, verdictFile)
 	if diff := cmp.Diff(want, tree(t, dir)); diff != "" {
@@ -196,9 +196,9 @@ func TestWriteFolderFails(t *testing.T) {
 		{"a parent is a file", func(t *testing.T, base string) {
 			put(t, filepath.Join(base, "a"), "precious")
 		}, nil, "not a directory"},
-		{"somebody's files are in it", func(t *testing.T, base string) {
-			put(t, filepath.Join(base, "a", "run", "thesis.tex"), "precious")
-		}, nil, "holds thesis.tex, which no run has written"},
+		{"somebody's file has one of its names", func(t *testing.T, base string) {
+			put(t, filepath.Join(base, "a", "run", "data", "calls.csv"), "precious")
+		}, nil, "calls.csv was not written by picklock"},
 		{"the trace cannot be written", nil, func(run *Run) {
 			run.Trace = func(io.Writer) error { return broken }
 		}, "trace.jsonl: no space left on device"},

@@ -93,6 +93,9 @@ func (s *Scenario) originToVary() origin {
 	return o
 }
 
+// AsWritten returns the scenario's file. Unlike YAML, it has times in leases, so they follow a lease that is varied.
+func (s *Scenario) AsWritten() []byte { return s.originToVary().source }
+
 // derive reads the scenario's file again with a changed origin. Keys that were changed in memory keep their values.
 func (s *Scenario) derive(change func(*origin)) (*Scenario, error) {
 	from := s.originToVary()

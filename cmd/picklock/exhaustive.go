@@ -20,6 +20,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/table"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
+	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
@@ -157,5 +158,6 @@ func (h *huntCommand) reportSearch(cmd *cobra.Command, x *exhaustive.Search, r *
 	if found.Choice, shows = found.Outcome.Find(r.Wanted); !shows {
 		return cli.Fail(cli.ExitNotDeterministic, "the violation did not recur when its run was replayed")
 	}
-	return h.explain(cmd, filepath.Join(x.Scenario.Name, cli.FileName(x.Implementation), "schedule"), found)
+	place := filepath.Join(x.Scenario.Name, cli.FileName(x.Implementation), "schedule")
+	return h.explain(cmd, reports.FreePlace(h.runs, place), found)
 }

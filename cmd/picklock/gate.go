@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -68,12 +69,16 @@ func (r *reporter) runGate(cmd *cobra.Command, o gate.Options) error {
 	if err := r.keepResult(report, true); err != nil {
 		return err
 	}
+	if result.BaselineUnwritten {
+		why := r.newBaseline + " was not written, since the campaign did not run all its seeds"
+		return cli.Fail(cmp.Or(report.ExitCode, cli.ExitUnknown), why)
+	}
 	return cli.Exit(report.ExitCode)
 }
 
 // keepResult writes the result to the folder of the campaign, and brings the index up to date if asked to.
 func (r *reporter) keepResult(result *ci.Campaign, indexed bool) error {
-	err := disk.Replace(r.shard.Folder(r.out), disk.File{
+	err := resultKind.WriteFiles(r.shard.Folder(r.out), disk.File{
 		Name: index.ResultFile, Write: func(w io.Writer) error { return ci.WriteJSON(w, result) },
 	})
 	if err == nil && indexed {

@@ -23,6 +23,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/harness/gate"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/reports"
+	"github.com/picklock-dev/picklock/reports/index"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -189,11 +190,14 @@ func (h *huntCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Cam
 	if err != nil {
 		return nil, err
 	}
-	if h.runs = folder; cmd.Flags().Changed("out") && !cli.HoldsRuns(folder) {
-		if err := reports.Replaceable(folder); err != nil {
-			return nil, cli.Usage("--out: %s: %w", folder, err)
-		}
-		h.runs, h.folder = cli.OutputFolder, folder
+	h.runs = folder
+	if cmd.Flags().Changed("out") && cli.HoldsRuns(folder) {
+		err = index.Check(folder)
+	} else if cmd.Flags().Changed("out") {
+		h.runs, h.folder, err = cli.OutputFolder, folder, reports.Replaceable(folder)
+	}
+	if err != nil {
+		return nil, cli.Usage("--out: %w", err)
 	}
 	c := &campaign.Campaign{
 		Implementations: []string{lock}, Seeds: h.flags.Seeds, Transport: h.flags.Transport, Workers: h.flags.Workers,

@@ -1,10 +1,7 @@
 package main
 
 import (
-	"bytes"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -14,7 +11,6 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/reports/ci"
-	"github.com/picklock-dev/picklock/reports/index"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
@@ -82,8 +78,7 @@ func (r *reporter) merge(cmd *cobra.Command, args []string) error {
 func shardResults(journals []*campaign.Journal) (others []ci.Row, complete bool) {
 	complete = true
 	for _, j := range journals {
-		text, _ := os.ReadFile(filepath.Join(j.Dir(), index.ResultFile))
-		result, err := ci.ReadJSON(bytes.NewReader(text))
+		result, err := readResult(j.Dir())
 		if err != nil {
 			complete = false
 			continue

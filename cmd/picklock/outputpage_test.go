@@ -268,6 +268,8 @@ func TestOutputPageOfCommands(t *testing.T) {
 	for name, path := range listing(t, filepath.Join(dir, cli.OutputFolder)) {
 		base := filepath.Base(name)
 		switch {
+		case base == ".sha256": // each directory has one
+		case strings.Contains(name, "/previous-"): // the campaign that its budget has ended
 		case strings.Contains(name, "/seed-"):
 			inside := name[strings.Index(name, "/seed-")+1:]
 			_, inside, _ = strings.Cut(inside, "/")

@@ -92,7 +92,7 @@ func (r *replayCommand) run(cmd *cobra.Command, args []string) error {
 			return cli.Usage("--out: %s holds other results, and replay writes one run; name a new directory, such as %s", r.out,
 				filepath.Join(r.out, "replayed"))
 		} else if err := reports.Replaceable(r.out); err != nil {
-			return cli.Usage("--out: %s: %w", r.out, err)
+			return cli.Usage("--out: %w", err)
 		}
 	}
 	text, _ := textfile.Read(name, textfile.MaxReplay) // whoever reads it next says what is wrong

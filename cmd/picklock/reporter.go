@@ -59,8 +59,12 @@ func (r *reporter) register(cmd *cobra.Command) {
 
 // read validates the flags before anything runs.
 func (r *reporter) read(cmd *cobra.Command) (err error) {
-	if r.out, err = cli.OutFolder(cmd, cli.OutputFolder); err != nil {
+	r.out, err = r.outFolder(cmd)
+	if err != nil {
 		return err
+	}
+	if r.out != cli.OutputFolder && !cmd.Flags().Changed("out") {
+		cli.WriteLine(cmd.ErrOrStderr(), "note: ", "a file is in the way in "+cli.OutputFolder+", so this goes to "+r.out)
 	}
 	if err := r.readFormats(); err != nil {
 		return err
@@ -75,6 +79,9 @@ func (r *reporter) read(cmd *cobra.Command) (err error) {
 	}
 	if err := r.readRecords(cmd); err != nil {
 		return err
+	}
+	if r.newBaseline != "" && !r.shard.Whole() {
+		return cli.Usage(`--write-baseline needs all shards: give it to "picklock merge"`)
 	}
 	if r.newBaseline != "" {
 		if err := disk.CheckFolder(filepath.Dir(r.newBaseline)); err != nil {

@@ -17,7 +17,6 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
-	"github.com/picklock-dev/picklock/reports/index"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -28,10 +27,6 @@ func (r *runCommand) attachJournal(
 	cmd *cobra.Command, args []string, c *campaign.Campaign,
 ) (*campaign.Campaign, error) {
 	dir, build := r.shard.Folder(r.out), r.in.Build()
-	unfinished, _ := filepath.Glob(filepath.Join(dir, ".*.partial-*"))
-	for _, name := range unfinished {
-		_ = os.Remove(name) // left by a killed run
-	}
 	if !r.resume {
 		return r.begin(cmd, dir, c, build)
 	}
@@ -89,7 +84,11 @@ func (r *runCommand) stored(cmd *cobra.Command, args []string) *campaign.Campaig
 	if !r.resume || r.namesWork(cmd, args) || r.in.Pkg == nil {
 		return nil
 	}
-	journal, err := campaign.OpenJournal(cmp.Or(cmd.Flag("out").Value.String(), cli.OutputFolder), r.shard)
+	out, err := r.outFolder(cmd)
+	if err != nil {
+		return nil
+	}
+	journal, err := campaign.OpenJournal(out, r.shard)
 	if err != nil {
 		return nil
 	}
@@ -115,33 +114,13 @@ func (r *runCommand) restart(
 	previous := c.Journal.Dir()
 	if previous == dir {
 		var err error
-		if previous, err = setAside(dir); err != nil {
+		if previous, err = r.setAside(); err != nil {
 			return nil, cli.Internal(fmt.Errorf("--resume: %w", disk.Plain(err)))
 		}
 	}
 	fmt.Fprintf(cmd.ErrOrStderr(), "another build started this campaign: running it again from its first seed; "+
 		"the results of %s are kept in %s\n", quantity.Plural(c.Journal.Seeds(), "seed"), visible.Line(previous))
 	return r.begin(cmd, dir, c, build)
-}
-
-// setAside moves the files of a directory into a new subdirectory, and returns that.
-func setAside(dir string) (string, error) {
-	entries, err := os.ReadDir(dir)
-	if err != nil {
-		return "", err
-	}
-	for n := 1; ; n++ {
-		target := filepath.Join(dir, fmt.Sprintf("previous-%d", n))
-		if err = os.Mkdir(target, 0o777); errors.Is(err, os.ErrExist) {
-			continue
-		}
-		for _, entry := range entries {
-			if err == nil && !entry.IsDir() {
-				err = os.Rename(filepath.Join(dir, entry.Name()), filepath.Join(target, entry.Name()))
-			}
-		}
-		return target, err
-	}
 }
 
 // The file in the folder of runs that has the last seed of all runs with --seeds next, and how many each takes.
@@ -189,8 +168,9 @@ func (r *runCommand) begin(
 			return nil, err
 		}
 	}
-	if err = os.Remove(filepath.Join(dir, index.ResultFile)); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return nil, cli.Internal(cli.Cause(err))
+	err = r.clearCampaign(cmd.ErrOrStderr())
+	if err != nil {
+		return nil, cli.Internal(disk.Plain(err))
 	}
 	if c.Journal, err = campaign.BeginJournal(dir, c, b); err != nil {
 		return nil, cli.Internal(err)

@@ -14,7 +14,6 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
-	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/reports"
@@ -58,20 +57,12 @@ func (r *replayCommand) shrinkReplay(cmd *cobra.Command, name string) error {
 	if info, err := os.Stat(name); err == nil && !info.IsDir() {
 		folder = filepath.Dir(name)
 	}
-	out := filepath.Join(folder, cli.ShrunkFolder)
-	if cmd.Flags().Changed("out") {
-		if out = r.out; out == "" {
-			return cli.Usage("--out: want a directory name")
-		}
-	}
-	if err := disk.CheckFolder(out); err != nil {
-		return cli.Usage("--out: %w", err)
+	out, err := cli.ResultFolder(cmd, filepath.Join(folder, cli.ShrunkFolder), reports.Replaceable)
+	if err != nil {
+		return err
 	}
 	if sameFolder(out, folder) {
 		return cli.Usage("--out: %s contains the run to shrink; choose another directory", out)
-	}
-	if err := reports.Replaceable(out); err != nil {
-		return cli.Usage("--out: %s: %w", out, err)
 	}
 	shrink := &search.Shrink{Setup: setup, Wanted: file.Wanted}
 	return r.shrinking.shrink(cmd, shrink, name, out)

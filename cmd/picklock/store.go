@@ -79,7 +79,7 @@ func (s *store) SaveRuns(ctx context.Context, rows []*campaign.Row) (map[*campai
 	latest, written, missed := "", 0, []string(nil)
 	keep := func(row *campaign.Row, seed uint64, property checker.Property) *summary.SavedRun {
 		k, err := cli.UntilInterrupted(ctx, func() (*summary.SavedRun, error) { // a long run can take minutes
-			return s.keepRun(cli.RowFolder(s.out, rows, row, seed), row, seed, property)
+			return s.keepRun(cli.RowFolder(s.out, rows, row, seed, ""), row, seed, property)
 		})
 		if err != nil {
 			missed = append(missed, fmt.Sprintf("seed %d of %s could not be saved: %v", seed, row.Implementation, err))
@@ -114,7 +114,7 @@ func (s *store) SaveRuns(ctx context.Context, rows []*campaign.Row) (map[*campai
 	if written > 0 {
 		where := "to " + filepath.Join(s.out, latest)
 		if written > 1 {
-			where = "to directories in " + s.out + ", indexed in " + filepath.Join(s.out, index.File)
+			where = "to directories in " + s.out + ", indexed in " + filepath.Join(s.out, index.Name(s.out))
 		}
 		fmt.Fprintf(errOut, "%s written %s\n", quantity.Plural(written, "run"), visible.Line(where))
 	}
@@ -151,7 +151,7 @@ func (s *store) keepRun(
 // SaveCounterexample writes a seed as it was found, unless the row's violation is there already, and the shrunk run
 // below it.
 func (s *store) SaveCounterexample(c *summary.Counterexample, run reports.Run) (place string, err error) {
-	place = cli.RowFolder(s.out, s.rows, c.Row, c.Seed) + c.FolderSuffix()
+	place = cli.RowFolder(s.out, s.rows, c.Row, c.Seed, c.FolderSuffix())
 	if violation := s.violations[c.Row]; c.Shrunk == nil || violation == nil || violation.Seed != c.Seed {
 		found := c.Found.Run()
 		found.Rating = run.Rating

@@ -11,6 +11,7 @@ import (
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/base/outdir"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/table"
 	"github.com/picklock-dev/picklock/internal/base/visible"
@@ -181,13 +182,7 @@ func (r *reporter) writeInterrupted(out io.Writer, result *ci.Campaign) {
 	if !result.Unknown() {
 		so = fmt.Sprintf("%d failed", result.Failed)
 	}
-	words := []string{"run", "--resume"}
-	if r.out != cli.OutputFolder {
-		words = append(words, "--out", r.out)
-	}
-	if !r.shard.Whole() {
-		words = append(words, "--shard", r.shard.String())
-	}
+	words := r.resumeWords(r.out)
 	if r.failOn != "" {
 		words = append(words, "--fail-on", string(r.failOn))
 	}
@@ -196,6 +191,9 @@ func (r *reporter) writeInterrupted(out io.Writer, result *ci.Campaign) {
 	}
 	if r.baseline != nil {
 		words = append(words, "--baseline", r.baseline.Source)
+	}
+	if r.newBaseline != "" {
+		words = append(words, "--write-baseline", r.newBaseline)
 	}
 	fmt.Fprintf(out, "interrupted after %d of %s, %s; resume with: %s\n", result.Seeds,
 		quantity.Plural(result.AllSeeds, "seed"), so, r.in.Again(words...))
@@ -285,6 +283,11 @@ func (r *reporter) writeNotes(out io.Writer, row *ci.Row) {
 	}
 }
 
+var divergenceKind = outdir.Kind{
+	Name: "divergence", Files: []string{"run-1.jsonl", "run-2.jsonl"},
+	Recognize: outdir.ByMainFile("run-1.jsonl", `{"index":`),
+}
+
 // showDivergence runs a setup until two runs differ, prints where they part and keeps both traces in dir.
 func showDivergence(out io.Writer, setup runner.Setup, dir string) {
 	const tries = 50
@@ -299,7 +302,8 @@ func showDivergence(out io.Writer, setup runner.Setup, dir string) {
 		return
 	}
 	fmt.Fprintf(out, "seed %d of %s: %s\n", setup.Seed, setup.Implementation, difference)
-	err = disk.Replace(dir, disk.File{Name: "run-1.jsonl", Write: one.Trace.WriteJSONL},
+	dir = outdir.Free(dir, divergenceKind.Check)
+	err = divergenceKind.WriteFiles(dir, disk.File{Name: "run-1.jsonl", Write: one.Trace.WriteJSONL},
 		disk.File{Name: "run-2.jsonl", Write: other.Trace.WriteJSONL})
 	if err != nil {
 		cli.WriteLine(out, "", "the traces could not be saved: "+err.Error())

@@ -12,11 +12,10 @@ import (
 	"github.com/picklock-dev/picklock/reports"
 )
 
-// WriteFigure writes a figure into a folder as NAME.csv, .svg, .png and .pdf and replaces what is there under these
-// names. Each is written under another name first, and renamed when all are complete. Folders are made.
+// WriteFigure writes a figure as NAME.csv, .svg, .png and .pdf, over any files of these names. It creates the directory.
 func WriteFigure(dir, name string, figure *Figure) error {
 	files := append(figure.files(name), disk.File{Name: name + ".pdf", Write: figure.WritePDF})
-	if err := disk.Replace(filepath.Clean(dir), files...); err != nil {
+	if err := disk.WriteFiles(filepath.Clean(dir), files...); err != nil {
 		return fmt.Errorf("cannot write the figure %s: %w", filepath.Join(dir, name), err)
 	}
 	return nil
@@ -37,7 +36,7 @@ func (f *Figure) files(name string) []disk.File {
 func WritePlots(dir string, run *reports.Run) error {
 	measured, err := measure.Of(run.Timeline)
 	if err != nil {
-		return disk.Replace(dir, missing(fmt.Sprintf("There are no plots: %v.\n", err)))
+		return disk.WriteFiles(dir, missing(fmt.Sprintf("There are no plots: %v.\n", err)))
 	}
 	summary := measured.Summary()
 	sample := Sample{Run: measured, Result: checker.Overall(run.Verdicts), Violation: FirstViolation(run.Verdicts)}
@@ -54,7 +53,7 @@ func WritePlots(dir string, run *reports.Run) error {
 		}
 		if err != nil {
 			fmt.Fprintf(&without, "There is no plot %s: %v.\n", kind.name, err)
-		} else if err := disk.Replace(dir, figure.files(kind.name)...); err != nil {
+		} else if err := disk.WriteFiles(dir, figure.files(kind.name)...); err != nil {
 			return err
 		} else if letters := figure.letters().png; len(letters) > 0 {
 			fmt.Fprintf(&lacking, "%s.png cannot show %s; the SVG does.\n", kind.name, someLetters(letters))
@@ -65,7 +64,7 @@ func WritePlots(dir string, run *reports.Run) error {
 	} else if lacking.Len() == 0 {
 		return nil
 	}
-	return disk.Replace(dir, missing(without.String()+lacking.String()))
+	return disk.WriteFiles(dir, missing(without.String()+lacking.String()))
 }
 
 // fewest is how many grants of the lock, or overlaps, make plots of waits, queues and the like worth a look.

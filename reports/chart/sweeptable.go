@@ -24,7 +24,7 @@ import (
 // is written under another name first. Folders are made. Times are seconds; a missing figure is empty.
 func WriteSweepTable(dir, name string, runs []measure.SweepRun) error {
 	write := func(w io.Writer) error { return table.Write(w, sweepRows(runs)) }
-	if err := disk.Replace(filepath.Clean(dir), disk.File{Name: name, Write: write}); err != nil {
+	if err := disk.WriteFiles(filepath.Clean(dir), disk.File{Name: name, Write: write}); err != nil {
 		return fmt.Errorf("cannot write the table %s: %w", filepath.Join(dir, name), err)
 	}
 	return nil

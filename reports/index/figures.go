@@ -6,6 +6,7 @@ import (
 	"io"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -49,14 +50,30 @@ func holdsScenario(name string) bool {
 	return !slices.Contains([]string{campaignFolder, plotsFolder, sweepsFolder}, name)
 }
 
+var numberSuffix = regexp.MustCompile(`-\d+$`)
+
+// withoutNumber undoes the numbering of a directory whose usual name was taken.
+func withoutNumber(name string) string { return numberSuffix.ReplaceAllString(name, "") }
+
 // figures lists the folders of figures that belong to no scenario.
 func (x *Index) figures(folder fs.FS) error {
 	if _, err := fs.Stat(folder, SummaryFile); err == nil { // written by sweep --out
 		x.addFigures(folder, ".", "Sweep")
 	}
-	x.addFigures(folder, plotsFolder, "Plots of runs")
-	x.addFigures(folder, "herd", "Server load per handoff")
-	x.addFigures(folder, "strategies", "Seeds needed by each search strategy")
+	names, err := folders(folder, ".")
+	if err != nil {
+		return err
+	}
+	for _, figures := range [][2]string{
+		{plotsFolder, "Plots of runs"}, {"herd", "Server load per handoff"},
+		{"strategies", "Seeds needed by each search strategy"},
+	} {
+		for _, name := range names {
+			if withoutNumber(name) == figures[0] {
+				x.addFigures(folder, name, figures[1])
+			}
+		}
+	}
 	sweeps, err := folders(folder, sweepsFolder)
 	if err != nil {
 		return err

@@ -8,12 +8,10 @@ import (
 	"html/template"
 	"io"
 	"net/url"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/theme"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/reports/ci"
@@ -133,22 +131,3 @@ func (x *Index) Verdicts() []Verdict { return []Verdict{Violated, Unknown, Unrea
 
 // WriteHTML writes the page. Equal indexes give equal bytes.
 func (x *Index) WriteHTML(w io.Writer) error { return page.Execute(w, x) }
-
-// File is the name of the page in the folder that it lists.
-const File = "index.html"
-
-// Write writes the page into the folder that it lists. It is written under another name and renamed, so that nobody
-// ever reads half a page.
-func Write(dir string) error {
-	x, err := Scan(os.DirFS(dir))
-	if _, missing := os.Stat(dir); err == nil && missing != nil {
-		err = missing // else it would be made
-	}
-	if err == nil {
-		err = disk.ReplaceFile(filepath.Join(dir, File), x.WriteHTML)
-	}
-	if err != nil {
-		return fmt.Errorf("the index of %s: %w", dir, err)
-	}
-	return nil
-}

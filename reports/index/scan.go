@@ -193,7 +193,7 @@ func (s *Scanner) runs(folder fs.FS, dir string, x *Index) error {
 		return strings.Compare(a, b)
 	})
 	for _, name := range names {
-		if name == "envelope" {
+		if withoutNumber(name) == "envelope" {
 			x.addFigures(folder, path.Join(dir, name), "Fault envelope of "+dir)
 		}
 		if len(x.Runs) == mostRuns {

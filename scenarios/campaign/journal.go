@@ -15,7 +15,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -112,46 +111,6 @@ func documentOf(c *Campaign, b Build) journalDocument {
 		}
 	}
 	return d
-}
-
-// BeginJournal begins a new journal in a folder. A journal that was there is replaced.
-func BeginJournal(dir string, c *Campaign, b Build) (*Journal, error) {
-	j := &Journal{dir: dir, document: documentOf(c, b)}
-	if err := j.begin(); err != nil {
-		return nil, fmt.Errorf("the campaign cannot be saved: %w", err)
-	}
-	return j, nil
-}
-
-// begin makes the files. campaign.json comes last: a folder without it is no journal, whenever the process is killed.
-func (j *Journal) begin() error {
-	if err := os.MkdirAll(j.dir, 0o777); err != nil {
-		return err
-	}
-	// An older campaign that still runs goes on writing to the results that it has, which have no name any more.
-	for _, name := range []string{journalFile, resultsFile} {
-		if err := os.Remove(filepath.Join(j.dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return err
-		}
-	}
-	if err := j.open(); err != nil {
-		return err
-	}
-	return j.writeDocument()
-}
-
-func (j *Journal) writeDocument() error {
-	text, err := json.MarshalIndent(j.document, "", "  ")
-	if err != nil {
-		return err
-	}
-	return disk.ReplaceText(filepath.Join(j.dir, journalFile), string(text)+"\n")
-}
-
-// open opens the results to add to them.
-func (j *Journal) open() (err error) {
-	j.file, err = os.OpenFile(filepath.Join(j.dir, resultsFile), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o666)
-	return err
 }
 
 // ErrNoJournal says that a folder holds no campaign.

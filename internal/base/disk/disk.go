@@ -17,39 +17,16 @@ type File struct {
 	Write func(io.Writer) error
 }
 
-// Replace writes files into a folder and replaces what is there under their names. Each is written under another name
-// first, and renamed when all are complete. Folders are made.
-func Replace(dir string, files ...File) (err error) {
-	if err := os.MkdirAll(dir, 0o777); err != nil {
+// WriteFiles writes files into a directory that is picklock's own, such as a draft. It creates the directory.
+func WriteFiles(dir string, files ...File) error {
+	err := os.MkdirAll(dir, 0o777)
+	if err != nil {
 		return Plain(err)
 	}
-	var partial []string
-	defer func() {
-		if err != nil {
-			for _, path := range partial {
-				_ = os.Remove(path) // it is gone already where it was renamed
-			}
-		}
-	}()
 	for _, f := range files {
-		path, err := MakeBeside(filepath.Join(dir, f.Name), "partial", func(name string) error {
-			file, err := os.OpenFile(name, os.O_CREATE|os.O_EXCL, 0o666)
-			if err == nil {
-				err = file.Close()
-			}
-			return err
-		})
+		err = WriteFile(filepath.Join(dir, f.Name), f.Write)
 		if err != nil {
-			return Plain(err)
-		}
-		partial = append(partial, path)
-		if err := WriteFile(path, f.Write); err != nil {
 			return err
-		}
-	}
-	for i, f := range files {
-		if err := os.Rename(partial[i], filepath.Join(dir, f.Name)); err != nil {
-			return Plain(err)
 		}
 	}
 	return nil
@@ -73,20 +50,6 @@ func WriteFile(path string, write func(io.Writer) error) (err error) {
 	return Plain(b.Flush())
 }
 
-// MakeBeside makes something beside a path under a name that is not taken, and returns that. What a killed run has left
-// behind is not touched.
-func MakeBeside(path, purpose string, make func(name string) error) (string, error) {
-	const attempts = 1000
-	for i := 1; i <= attempts; i++ {
-		name := filepath.Join(filepath.Dir(path), fmt.Sprintf(".%s.%s-%d", filepath.Base(path), purpose, i))
-		if err := make(name); !errors.Is(err, fs.ErrExist) {
-			return name, err
-		}
-	}
-	return "", fmt.Errorf("%d unfinished directories .%s.%s-N lie beside it: remove them",
-		attempts, filepath.Base(path), purpose)
-}
-
 // Plain keeps the reason of a failed operation on a file, with the path only: one line that a user can act on.
 func Plain(err error) error {
 	var path *fs.PathError
@@ -103,12 +66,37 @@ func Plain(err error) error {
 	return err
 }
 
-// ReplaceFile is Replace for one file. What is no regular file, such as a pipe, is written to as it is.
+// ReplaceFile replaces a file that the user has named, as a whole or not at all. The file keeps its mode, and a link to
+// it stays a link. What is no regular file, such as a pipe, is written to as it is. Directories are created.
 func ReplaceFile(path string, write func(io.Writer) error) error {
-	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
+	old, err := os.Stat(path)
+	_, noLink := os.Readlink(path)
+	switch {
+	case err == nil && !old.Mode().IsRegular(), err != nil && noLink == nil:
 		return WriteFile(path, write)
+	case err == nil:
+		path, err = filepath.EvalSymlinks(path)
+	default:
+		err = os.MkdirAll(filepath.Dir(path), 0o777)
 	}
-	return Replace(filepath.Dir(path), File{Name: filepath.Base(path), Write: write})
+	if err != nil {
+		return Plain(err)
+	}
+	// A private directory keeps others from reading the file before it has its mode.
+	private, err := os.MkdirTemp(filepath.Dir(path), ".picklock-file-")
+	if err != nil {
+		return Plain(err)
+	}
+	defer os.RemoveAll(private)
+	next := filepath.Join(private, filepath.Base(path))
+	err = WriteFile(next, write)
+	if err == nil && old != nil {
+		err = os.Chmod(next, old.Mode().Perm())
+	}
+	if err == nil {
+		err = os.Rename(next, path)
+	}
+	return Plain(err)
 }
 
 // ReplaceText is ReplaceFile for a text that is there already.

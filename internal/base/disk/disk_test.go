@@ -8,36 +8,28 @@ import (
 	"testing"
 )
 
-// TestReplace replaces all files or none, and leaves nothing beside them.
-func TestReplace(t *testing.T) {
-	dir := filepath.Join(t.TempDir(), "a", "b")
-	write := func(text string) func(io.Writer) error {
-		return func(w io.Writer) error {
-			_, err := io.WriteString(w, text)
-			return err
-		}
+func TestReplaceFileKeepsModeAndLink(t *testing.T) {
+	dir := t.TempDir()
+	file, link := filepath.Join(dir, "a", "file"), filepath.Join(dir, "link")
+	err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o777), os.Symlink(filepath.Join("a", "file"), link))
+	if err != nil {
+		t.Fatal(err)
+	}
+	err = errors.Join(ReplaceText(link, "first"), os.Chmod(file, 0o600), ReplaceText(link, "second"))
+	if err != nil {
+		t.Fatal(err)
 	}
 	full := errors.New("no space left on device")
-	for _, test := range []struct {
-		name   string
-		second func(io.Writer) error
-		err    error
-		want   string // in the first file
-	}{
-		{"new", write("two"), nil, "new"},
-		{"again", write("two"), nil, "again"},
-		{"never", func(io.Writer) error { return full }, full, "again"},
-	} {
-		err := Replace(dir, File{Name: "one", Write: write(test.name)}, File{Name: "two", Write: test.second})
-		if !errors.Is(err, test.err) {
-			t.Errorf("%s: the error is %v, want %v", test.name, err, test.err)
-		}
-		if got, err := os.ReadFile(filepath.Join(dir, "one")); err != nil || string(got) != test.want {
-			t.Errorf("%s: the first file holds %q, want %q: %v", test.name, got, test.want, err)
-		}
-		if entries, err := os.ReadDir(dir); err != nil || len(entries) != 2 {
-			t.Errorf("%s: the folder holds %v, want two files: %v", test.name, entries, err)
-		}
+	err = ReplaceFile(link, func(io.Writer) error { return full })
+	if !errors.Is(err, full) {
+		t.Errorf("the error is %v", err)
+	}
+	text, _ := os.ReadFile(file)
+	info, _ := os.Stat(file)
+	_, noLink := os.Readlink(link)
+	beside, _ := os.ReadDir(filepath.Dir(file))
+	if string(text) != "second" || info.Mode().Perm() != 0o600 || noLink != nil || len(beside) != 1 {
+		t.Errorf("the file has %q and mode %v, in %v; the link: %v", text, info.Mode(), beside, noLink)
 	}
 }
 

@@ -1,2 +1,2 @@
-// Package disk writes files that are there as a whole or not at all, and says in one line what went wrong.
+// Package disk writes single files, and says in one line what went wrong. Package outdir writes output directories.
 package disk

@@ -73,6 +73,7 @@ func (store) SaveRuns(context.Context, []*campaign.Row) (map[*campaign.Row]*summ
 func (store) SaveCounterexample(c *summary.Counterexample, run reports.Run) (place string, err error) {
 	lock := strings.ReplaceAll(c.Row.Implementation, "/", "-")
 	place = filepath.Join(c.Row.Scenario.Name, lock, fmt.Sprintf("seed-%d%s", c.Seed, c.FolderSuffix()))
+	place = reports.FreePlace(outFolder(), place)
 	return place, reports.WriteFolder(filepath.Join(outFolder(), place), run)
 }
 

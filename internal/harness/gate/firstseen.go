@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/picklock-dev/picklock/internal/base/outdir"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
@@ -37,7 +38,8 @@ func (f *firstSeen) save(out string, s *campaign.Sighting) error {
 	}
 	folder := filepath.Join(out, "first-seen", flatten(s.Row.Implementation))
 	f.examples, f.folders = append(f.examples, summary.Counterexample{Defect: d, Found: found}), append(f.folders, folder)
-	if err = reports.WriteFolder(filepath.Join(folder, flatten(s.Name)), found.Run()); err != nil {
+	err = reports.WriteFolder(filepath.Join(folder, reports.FreePlace(folder, flatten(s.Name))), found.Run())
+	if err != nil {
 		return fmt.Errorf("the first counterexample of %s could not be saved: %w", s.Name, err)
 	}
 	return nil
@@ -71,10 +73,15 @@ func (f *firstSeen) of(defects ...decide.Defect) (all []summary.Counterexample) 
 	return all
 }
 
-// discard removes the directories. One that stays does no harm.
+// discard removes the runs, also those that a killed gate has left. One that stays does no harm.
 func (f *firstSeen) discard() {
 	for _, folder := range f.folders {
-		_ = os.RemoveAll(folder)
-		_ = os.Remove(filepath.Dir(folder)) // unless another test is using it
+		runs, _ := os.ReadDir(folder)
+		for _, run := range runs {
+			_ = reports.RemoveFolder(filepath.Join(folder, run.Name()))
+			outdir.RemoveIfEmpty(filepath.Join(folder, run.Name()))
+		}
+		outdir.RemoveIfEmpty(folder)
+		outdir.RemoveIfEmpty(filepath.Dir(folder))
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/base/outdir"
 )
 
 // parsed is a flag whose text is read, and refused if it is wrong, with the command line.
@@ -44,6 +45,23 @@ func OutFolder(cmd *cobra.Command, otherwise string) (string, error) {
 		}
 	}
 	if err := disk.CheckFolder(folder); err != nil {
+		return "", Usage("--out: %w", err)
+	}
+	return folder, nil
+}
+
+// ResultFolder is OutFolder for a result that check must allow. With --out, a file in the way is refused. Without it,
+// the result gets the next free name.
+func ResultFolder(cmd *cobra.Command, otherwise string, check func(dir string) error) (string, error) {
+	if !cmd.Flags().Changed("out") {
+		return OutFolder(cmd, outdir.Free(otherwise, check))
+	}
+	folder, err := OutFolder(cmd, "")
+	if err != nil {
+		return "", err
+	}
+	err = check(folder)
+	if err != nil {
 		return "", Usage("--out: %w", err)
 	}
 	return folder, nil

@@ -10,12 +10,13 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/reports"
+	"github.com/picklock-dev/picklock/reports/index"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
 // OutputFolder holds what is written without --out.
-var OutputFolder = defaultOutput()
+const OutputFolder = "picklock-out"
 
 // The names in the folder of a run that are read.
 const (
@@ -25,35 +26,31 @@ const (
 	ReportFile  = "report.html"
 )
 
-// SeedFolder is where what is kept of one run goes by default, seen from the folder of runs. If somebody has edited a
-// file there, it stays, and the run goes beside it.
+// SeedFolder is where what is kept of one run goes by default, seen from the folder of runs. If a file is in the way
+// there, the run goes beside it.
 func SeedFolder(out string, s *scenarios.Scenario, implementation string, seed uint64) string {
-	base := filepath.Join(s.Name, FileName(implementation), fmt.Sprintf("seed-%d", seed))
-	for n, place := 2, base; ; n++ {
-		if reports.Replaceable(filepath.Join(out, place)) == nil || n > mostBeside {
-			return place
-		}
-		place = fmt.Sprintf("%s-%d", base, n)
-	}
+	return reports.FreePlace(out, seedPlace(s.Name, implementation, seed))
 }
 
-// RowFolder is SeedFolder for one of a campaign's rows. Scenarios that share a name are numbered, as in gate.2.
-func RowFolder(out string, rows []*campaign.Row, row *campaign.Row, seed uint64) string {
+func seedPlace(scenario, implementation string, seed uint64) string {
+	return filepath.Join(scenario, FileName(implementation), fmt.Sprintf("seed-%d", seed))
+}
+
+// RowFolder is SeedFolder for one of a campaign's rows. Scenarios that share a name are numbered, as in gate.2. The
+// suffix tells several counterexamples of one seed apart.
+func RowFolder(out string, rows []*campaign.Row, row *campaign.Row, seed uint64, suffix string) string {
 	var namesakes []*scenarios.Scenario
 	for _, other := range rows {
 		if s := other.Scenario; strings.EqualFold(s.Name, row.Scenario.Name) && !slices.Contains(namesakes, s) {
 			namesakes = append(namesakes, s)
 		}
 	}
-	named := *row.Scenario
+	name := row.Scenario.Name
 	if i := slices.Index(namesakes, row.Scenario); i > 0 {
-		named.Name += fmt.Sprintf(".%d", i+1)
+		name += fmt.Sprintf(".%d", i+1)
 	}
-	return SeedFolder(out, &named, row.Implementation, seed)
+	return reports.FreePlace(out, seedPlace(name, row.Implementation, seed)+suffix)
 }
-
-// mostBeside bounds how many folders of one seed lie side by side.
-const mostBeside = 100
 
 // FileName makes a file's name of a lock's, or of what was varied.
 func FileName(name string) string {
@@ -73,15 +70,12 @@ func Cause(err error) error {
 func HoldsRuns(dir string) bool {
 	_, noCampaign := os.Stat(campaign.Folder(dir))
 	_, noLink := os.Readlink(filepath.Join(dir, LatestLink))
-	return noCampaign == nil || noLink == nil || filepath.Clean(dir) == OutputFolder && reports.Replaceable(dir) != nil
-}
-
-// defaultOutput keeps the old output directory for scripts that call the program by its old name.
-func defaultOutput() string {
-	if ProgramName() == "lockstep" {
-		return "lockstep-out"
+	if noCampaign == nil || noLink == nil || index.Exists(dir) {
+		return true
 	}
-	return "picklock-out"
+	files, _ := os.ReadDir(dir) // a directory that cannot be read cannot be written either
+	_, noRun := os.Stat(filepath.Join(dir, VerdictFile))
+	return filepath.Clean(dir) == OutputFolder && len(files) > 0 && noRun != nil
 }
 
 // LatestLink is the link to the run that was written last.

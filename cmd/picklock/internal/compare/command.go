@@ -15,6 +15,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
+	"github.com/picklock-dev/picklock/internal/base/outdir"
 )
 
 const defaultSeeds = 10
@@ -96,26 +97,27 @@ func (c *command) run(cmd *cobra.Command, args []string) error {
 	if err := c.flags.Read(cmd, defaultSeeds); err != nil {
 		return err
 	}
-	folder, err := cli.OutFolder(cmd, filepath.Join(cli.OutputFolder, "compare"))
+	folder, err := cli.ResultFolder(cmd, filepath.Join(cli.OutputFolder, "compare"), checkFolder)
 	if err != nil {
 		return err
 	}
-	counterexamples := &staging{folder: folder}
-	defer counterexamples.discard()
+	stage := &outdir.Stage{Dir: folder}
+	defer stage.Close()
 	t, err := c.plan(cmd, args)
 	if err != nil {
 		return interrupted(cmd, err, nothingFinished)
 	}
-	err = c.fill(cmd, t, counterexamples)
+	err = c.fill(cmd, t, stage)
 	if err != nil && cmd.Context().Err() != nil {
-		return writeFinishedCells(cmd, t, folder)
+		return writeFinishedCells(cmd, t, stage)
 	} else if err != nil {
 		return err
 	}
 	out := terminalOf(cmd)
-	if err := c.write(cmd, t, folder); err != nil {
+	folder, err = c.write(cmd, t, stage)
+	if err != nil {
 		out.writeResult(t)
-		return interrupted(cmd, err, folder+" has the table and its counterexamples, but not all plots")
+		return err
 	}
 	out.writeReplay(t, folder, func(dir string) string { return c.flags.In.Again("replay", dir) })
 	out.writeResult(t)
@@ -129,7 +131,7 @@ func terminalOf(cmd *cobra.Command) terminal {
 }
 
 // fill prints each row as soon as it is complete. Its flaws come from its counterexamples.
-func (c *command) fill(cmd *cobra.Command, t *table, counterexamples *staging) error {
+func (c *command) fill(cmd *cobra.Command, t *table, counterexamples *outdir.Stage) error {
 	out := terminalOf(cmd)
 	out.paragraph(introduction, "")
 	progress := save.NewProgress(cmd.ErrOrStderr(), "comparing")
@@ -155,14 +157,24 @@ func (c *command) fill(cmd *cobra.Command, t *table, counterexamples *staging) e
 	return err
 }
 
-// write begins with the table, and renews its page after the plots, also if they have failed.
-func (c *command) write(cmd *cobra.Command, t *table, folder string) error {
-	err := t.replaceFiles(folder)
-	if err != nil || !c.plots {
-		return err
+// write draws the plots, and publishes the table even if they have failed. It returns the directory.
+func (c *command) write(cmd *cobra.Command, t *table, stage *outdir.Stage) (string, error) {
+	draft, err := stage.Draft()
+	if err != nil {
+		return "", cli.Internal(err)
 	}
-	plots, err := c.drawPlots(cmd, t, folder)
-	return cmp.Or(err, t.savePage(folder, plots))
+	var plots []plot
+	var undrawn error
+	if c.plots {
+		plots, undrawn = c.drawPlots(cmd, t, draft)
+	}
+	folder := tableKind.Destination(stage.Dir, undrawn == nil)
+	err = t.publish(draft, folder, plots)
+	if err != nil || undrawn == nil {
+		return folder, err
+	}
+	state := folder + " has the table and its counterexamples, but not all plots"
+	return folder, interrupted(cmd, fmt.Errorf("%w; %s", undrawn, state), state)
 }
 
 func interrupted(cmd *cobra.Command, err error, state string) error {

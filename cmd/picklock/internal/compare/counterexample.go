@@ -10,6 +10,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/anomaly"
 	"github.com/picklock-dev/picklock/internal/base/impact"
+	"github.com/picklock-dev/picklock/internal/base/outdir"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
@@ -99,7 +100,7 @@ func reproductionOf(setup runner.Setup, traced *tracedRun, r result, w witness) 
 }
 
 // save writes its files. The replay file records the checker's verdict, whichever that is.
-func (p *reproduction) save(c *cell, in *staging) (saved counterexample, err error) {
+func (p *reproduction) save(c *cell, in *outdir.Stage) (saved counterexample, err error) {
 	x, outcome := p.explanation, p.traced.outcome
 	choice := x.reported
 	if !x.isViolation {
@@ -123,7 +124,10 @@ func (p *reproduction) save(c *cell, in *staging) (saved counterexample, err err
 		saved.verdicts = p.traced.sentences()
 	}
 	saved.place = filepath.Join(runsFolder, c.fault, cli.FileName(c.lock.String()), p.result.key)
-	saved.staged, err = in.keep(run)
+	saved.staged, err = in.Draft()
+	if err == nil {
+		err = reports.Draft(saved.staged, run)
+	}
 	if err != nil {
 		return saved, cli.Internal(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/internal/base/outdir"
 	"github.com/picklock-dev/picklock/internal/base/panics"
 	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -30,13 +31,13 @@ type explainer struct {
 	table   *table
 	row     row
 	cell    *cell
-	staging *staging
+	staging *outdir.Stage
 	// traced has the runs that have been made, since one often has several results.
 	traced map[*trial.Result]*tracedRun
 }
 
 // explainCell needs the cells of a row in their order. It can be called again once a cell has got further runs.
-func (t *table) explainCell(cmd *cobra.Command, r row, c *cell, in *staging) error {
+func (t *table) explainCell(cmd *cobra.Command, r row, c *cell, in *outdir.Stage) error {
 	if c.bad == nil && c.sampledControls == 0 {
 		return nil
 	}

@@ -1,7 +1,6 @@
 package compare
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"image/color"
@@ -12,7 +11,6 @@ import (
 
 	"gonum.org/v1/plot/vg"
 
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
@@ -44,41 +42,16 @@ var fills = map[result]color.Color{
 	resultNotLinearizable: color.NRGBA{R: 232, G: 122, B: 72, A: 255},
 }
 
-// replaceFiles puts the table and its counterexamples in the place of an earlier one.
-func (t *table) replaceFiles(folder string) error {
-	err := removeOutdated(folder)
-	if err == nil {
-		err = publish(t, folder)
-	}
-	err = cmp.Or(t.writeFiles(folder), err)
-	if err != nil {
-		return cli.Internal(err)
-	}
-	return nil
-}
-
-func (t *table) writeFiles(folder string) error {
-	if err := chart.WriteFigure(folder, tableName, t.matrix().ForPaper(paperWidth)); err != nil {
+func (t *table) writeFiles(draft string, plots []plot) error {
+	if err := chart.WriteFigure(draft, tableName, t.matrix().ForPaper(paperWidth)); err != nil {
 		return err
 	}
-	if err := chart.WriteFigure(folder, downtimeName, t.downtime().ForPaper(paperWidth)); err != nil {
+	if err := chart.WriteFigure(draft, downtimeName, t.downtime().ForPaper(paperWidth)); err != nil {
 		return err
 	}
-	if err := disk.Replace(folder, disk.File{Name: witnessesFile, Write: t.writeWitnesses}); err != nil {
-		return err
-	}
-	if err := disk.Replace(folder, disk.File{Name: tableName + ".md", Write: t.writeMarkdown}); err != nil {
-		return err
-	}
-	return t.savePage(folder, nil)
-}
-
-func (t *table) savePage(folder string, plots []plot) error {
-	page := disk.File{Name: pageFile, Write: func(w io.Writer) error { return t.writePage(w, plots) }}
-	if err := disk.Replace(folder, page); err != nil {
-		return cli.Internal(err)
-	}
-	return nil
+	return disk.WriteFiles(draft, disk.File{Name: witnessesFile, Write: t.writeWitnesses},
+		disk.File{Name: tableName + ".md", Write: t.writeMarkdown},
+		disk.File{Name: pageFile, Write: func(w io.Writer) error { return t.writePage(w, plots) }})
 }
 
 // records are the rows of the CSV file: one for each cell that applies.

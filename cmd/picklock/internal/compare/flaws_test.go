@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/picklock-dev/picklock/internal/base/outdir"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/verify"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
@@ -27,7 +28,7 @@ func quietCommand(ctx context.Context) *cobra.Command {
 func flawsOf(t *testing.T, lock string, seeds int, columns ...string) (own []*cause.Flaw, faultless int) {
 	t.Helper()
 	table := planned(t, seeds, []string{lock}, columns...)
-	if err := new(command).fill(quietCommand(t.Context()), table, &staging{folder: t.TempDir()}); err != nil {
+	if err := new(command).fill(quietCommand(t.Context()), table, &outdir.Stage{Dir: t.TempDir()}); err != nil {
 		t.Fatal(err)
 	}
 	for _, f := range table.flaws(table.rows[0]) {

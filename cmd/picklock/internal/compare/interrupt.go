@@ -2,21 +2,19 @@ package compare
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/internal/base/outdir"
 )
 
-const (
-	nothingFinished = "no cell was finished, and nothing was written"
-	// partialFolder takes an unfinished table if the output directory has an earlier one.
-	partialFolder = "interrupted"
-)
+const nothingFinished = "no cell was finished, and nothing was written"
 
 // writeFinishedCells ends a command that was interrupted before its table was complete.
-func writeFinishedCells(cmd *cobra.Command, t *table, folder string) error {
+func writeFinishedCells(cmd *cobra.Command, t *table, stage *outdir.Stage) error {
 	planned := len(t.applicable())
 	isLastRowPartial := t.dropUnfinishedCells()
 	if len(t.rows) == 0 {
@@ -28,10 +26,13 @@ func writeFinishedCells(cmd *cobra.Command, t *table, folder string) error {
 	}
 	out.writeServers(t)
 	out.writeResult(t)
-	if _, err := os.Stat(filepath.Join(folder, pageFile)); err == nil {
-		folder = filepath.Join(folder, partialFolder)
+	draft, err := stage.Draft()
+	if err != nil {
+		return cli.Internal(err)
 	}
-	if err := t.replaceFiles(folder); err != nil {
+	folder := tableKind.Destination(stage.Dir, false)
+	err = t.publish(draft, folder, nil)
+	if err != nil {
 		return err
 	}
 	return interrupted(cmd, nil, fmt.Sprintf("%s has %d of %d cells", filepath.Join(folder, pageFile),

@@ -16,6 +16,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/anomaly"
+	"github.com/picklock-dev/picklock/internal/base/outdir"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -207,7 +208,7 @@ func TestSummary(t *testing.T) {
 func TestInterruptKeepsTheTable(t *testing.T) {
 	table, dir := filled(t, 1, []string{"redis/getset-classic"}, "long-work"), t.TempDir()
 	ctx, interrupt := context.WithCancel(t.Context())
-	cmd, counterexamples := &cobra.Command{}, &staging{folder: dir}
+	cmd, counterexamples := &cobra.Command{}, &outdir.Stage{Dir: dir}
 	cmd.SetContext(ctx)
 	cmd.SetErr(io.Discard)
 	if err := table.explainCell(cmd, table.rows[0], table.rows[0].cells[0], counterexamples); err != nil {
@@ -215,7 +216,8 @@ func TestInterruptKeepsTheTable(t *testing.T) {
 	}
 	interrupt()
 	withPlots := &command{flags: source.SearchFlags{In: &source.LockSource{}}, plots: true}
-	if withPlots.write(cmd, table, dir) == nil {
+	_, err := withPlots.write(cmd, table, counterexamples)
+	if err == nil {
 		t.Error("the interrupt is not reported")
 	}
 	report := "runs/long-work/redis-getset-classic/overlap/report.html"
@@ -231,15 +233,15 @@ func TestInterruptKeepsTheTable(t *testing.T) {
 
 func TestInterruptKeepsFinishedCells(t *testing.T) {
 	dir := t.TempDir()
-	for _, written := range []string{dir, filepath.Join(dir, partialFolder)} { // the second must not replace the first
+	for _, written := range []string{dir, filepath.Join(dir, outdir.InterruptedFolder)} { // the second must not replace the first
 		table := planned(t, 1, []string{"redis/getset-classic", "zk/polling"}, "long-work", "timeout")
 		ctx, interrupt := context.WithCancel(t.Context())
-		cmd, l := quietCommand(ctx), deaf
+		cmd, l, stage := quietCommand(ctx), deaf, &outdir.Stage{Dir: dir}
 		l.cell = func(r row, c *cell) error {
 			defer interrupt()
-			return cmp.Or(ctx.Err(), table.explainCell(cmd, r, c, &staging{folder: dir}))
+			return cmp.Or(ctx.Err(), table.explainCell(cmd, r, c, stage))
 		}
-		if table.fill(ctx, l) == nil || writeFinishedCells(cmd, table, dir) == nil {
+		if table.fill(ctx, l) == nil || writeFinishedCells(cmd, table, stage) == nil {
 			t.Error("the interrupt is not reported")
 		}
 		records, err := os.ReadFile(filepath.Join(written, "compare.csv"))
@@ -254,13 +256,14 @@ func TestInterruptKeepsFinishedCells(t *testing.T) {
 
 func TestUnfinishedTableLeavesNothing(t *testing.T) {
 	table, dir := filled(t, 1, []string{"redis/getset-classic"}, "long-work"), filepath.Join(t.TempDir(), "new")
-	cmd, counterexamples := &cobra.Command{}, &staging{folder: dir}
+	cmd, counterexamples := &cobra.Command{}, &outdir.Stage{Dir: dir}
 	cmd.SetContext(t.Context())
 	err := table.explainCell(cmd, table.rows[0], table.rows[0].cells[0], counterexamples)
-	if err != nil || counterexamples.kept == 0 {
-		t.Fatal(counterexamples.kept, err)
+	_, unstaged := os.Stat(dir)
+	if err != nil || unstaged != nil {
+		t.Fatal(err, unstaged)
 	}
-	counterexamples.discard()
+	counterexamples.Close()
 	if _, err := os.Stat(dir); err == nil {
 		t.Error("the output directory was left")
 	}
@@ -268,7 +271,7 @@ func TestUnfinishedTableLeavesNothing(t *testing.T) {
 
 func TestNamesStayText(t *testing.T) {
 	dir := t.TempDir()
-	if err := sample([2]string{"=<script>|*x*\x1b[2J", everyKind}).writeFiles(dir); err != nil {
+	if err := sample([2]string{"=<script>|*x*\x1b[2J", everyKind}).writeFiles(dir, nil); err != nil {
 		t.Fatal(err)
 	}
 	for file, want := range map[string]string{

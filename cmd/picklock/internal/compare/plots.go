@@ -65,7 +65,7 @@ var experiments = []experiment{
 
 // drawPlots writes each experiment as a sweep, so that "picklock plot" can draw it again. With an error it returns
 // the plots that were finished.
-func (c *command) drawPlots(cmd *cobra.Command, t *table, folder string) (all []plot, err error) {
+func (c *command) drawPlots(cmd *cobra.Command, t *table, draft string) (all []plot, err error) {
 	for _, e := range experiments {
 		sweep, err := c.sweepOf(e, t)
 		if err != nil {
@@ -75,8 +75,8 @@ func (c *command) drawPlots(cmd *cobra.Command, t *table, folder string) (all []
 		if err != nil {
 			return all, err
 		}
-		dir := filepath.Join(folder, e.scenario)
-		if err := disk.Replace(dir, disk.File{Name: plots.SavedSweepFile, Write: totals.Save},
+		dir := filepath.Join(draft, e.scenario)
+		if err := disk.WriteFiles(dir, disk.File{Name: plots.SavedSweepFile, Write: totals.Save},
 			disk.File{Name: scenarios.ScenarioFile, Write: disk.Text(string(embedded("plots/" + e.scenario)))}); err != nil {
 			return all, cli.Internal(err)
 		}

@@ -3,6 +3,7 @@ package plots
 import (
 	"fmt"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -10,6 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/realload"
 	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/base/outdir"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
@@ -75,7 +77,11 @@ func (c *calibrateCommand) run(cmd *cobra.Command, _ []string) error {
 	case !scenarios.IsName(c.name) || c.name == scenarios.NoProfile || c.name == scenarios.DefaultProfile:
 		return cli.Usage("--name %q: want lowercase letters, digits and dashes, and not a built-in profile's name", c.name)
 	}
-	folder, err := cli.OutFolder(cmd, cli.OutputFolder)
+	kind := profileKind("")
+	if !cmd.Flags().Changed("out") {
+		kind = profileKind(outdir.FreeSuffix(func(suffix string) error { return profileKind(suffix).Check(cli.OutputFolder) }))
+	}
+	folder, err := cli.ResultFolder(cmd, cli.OutputFolder, kind.Check)
 	if err != nil {
 		return err
 	}
@@ -89,10 +95,19 @@ func (c *calibrateCommand) run(cmd *cobra.Command, _ []string) error {
 		fmt.Fprintln(cmd.ErrOrStderr(), "note: this machine is busy, so the times may be several times too high; "+
 			"captions will say so")
 	}
-	file := filepath.Join(folder, ProfileFile)
-	if err := disk.ReplaceText(file, string(profile.YAML())); err != nil {
+	file := filepath.Join(folder, kind.Files[0])
+	err = kind.WriteFiles(folder, disk.File{Name: kind.Files[0], Write: disk.Text(string(profile.YAML()))})
+	if err != nil {
 		return cli.Internal(err)
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "%s\nwritten to %s\n", profile.YAML(), file)
 	return nil
+}
+
+// profileKind knows a profile without a record only by the default name, since users write such files too.
+func profileKind(suffix string) outdir.Kind {
+	file := strings.TrimSuffix(ProfileFile, ".yaml") + suffix + ".yaml"
+	return outdir.Kind{
+		Name: "profile" + suffix, Files: []string{file}, Recognize: outdir.ByMainFile(file, "name: calibrated\n"),
+	}
 }

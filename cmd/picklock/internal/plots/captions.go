@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -25,12 +24,11 @@ type caption struct{ figure, text string }
 var blankLines = regexp.MustCompile(`\n\s*\n`)
 
 // updateCaptions replaces the entries of the given figures. It keeps all others, since their figures are still in the
-// directory, and may have their notes nowhere else.
-func updateCaptions(folder string, captions []caption) error {
+// directory, and may have their notes nowhere else. It reads one file and writes its next version.
+func updateCaptions(file, next string, captions []caption) error {
 	if len(captions) == 0 {
 		return nil
 	}
-	file := filepath.Join(folder, CaptionsFile)
 	old := ""
 	if _, err := os.Stat(file); !errors.Is(err, fs.ErrNotExist) {
 		if old, err = textfile.Read(file, largestCaptionsFile); err != nil {
@@ -53,5 +51,5 @@ func updateCaptions(folder string, captions []caption) error {
 	if len(entries) == 0 && old == "" {
 		return nil
 	}
-	return disk.ReplaceText(file, strings.Join(entries, ""))
+	return disk.WriteFile(next, disk.Text(strings.Join(entries, "")))
 }

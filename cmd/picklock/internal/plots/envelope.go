@@ -13,6 +13,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/envelope"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
+	"github.com/picklock-dev/picklock/internal/base/outdir"
 	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -34,7 +35,9 @@ type envelopeCommand struct {
 
 	search envelope.Envelope
 	folder string
-	names  []string // of the axes, and then the labels of the formulas
+	stage  *outdir.Stage
+	drafts map[string]string // of the runs, by their side
+	names  []string          // of the axes, and then the labels of the formulas
 	varied []envelope.Axis
 }
 
@@ -100,10 +103,13 @@ func (e *envelopeCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	named := e.flags.Named[0]
 	scenario = scenario.WithOptions(lock, named.Options)
-	e.folder, err = cli.OutFolder(cmd, filepath.Join(cli.OutputFolder, scenario.Name, cli.FileName(lock), envelopeName))
+	usual := filepath.Join(cli.OutputFolder, scenario.Name, cli.FileName(lock), envelopeName)
+	e.folder, err = cli.ResultFolder(cmd, usual, checkEnvelope)
 	if err != nil {
 		return err
 	}
+	e.stage, e.drafts = &outdir.Stage{Dir: e.folder}, map[string]string{}
+	defer e.stage.Close()
 	axes, err := e.axes(cmd)
 	if err == nil {
 		err = cmp.Or(e.nameAxes(axes), named.CheckNotVaried(e.vary), e.flags.In.CheckOptions(named, scenario))

@@ -4,25 +4,18 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
-	"testing"
 
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/envelope"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
-	"github.com/picklock-dev/picklock/internal/base/panics"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/table"
 	"github.com/picklock-dev/picklock/internal/trial"
-	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/scenarios"
-	"github.com/picklock-dev/picklock/scenarios/runner"
-	"github.com/picklock-dev/picklock/scenarios/strategy"
-	"github.com/picklock-dev/picklock/sim"
 )
 
 // bisect finds the threshold of one quantity and reports it.
@@ -41,8 +34,9 @@ func (e *envelopeCommand) bisect(cmd *cobra.Command, axis envelope.Axis) error {
 	}
 	fmt.Fprintf(out, "%s, against %s, %s at each value:\n", e.subject(), varied,
 		quantity.Plural(e.search.Seeds.Len(), "seed"))
-	held, broke := filepath.Join(e.folder, "held"), filepath.Join(e.folder, "broke")
-	if err := cmp.Or(e.save(cmd, held, bound.Held), e.save(cmd, broke, bound.Broke)); err != nil {
+	held, broke := filepath.Join(e.folder, heldSide), filepath.Join(e.folder, brokeSide)
+	err = cmp.Or(e.draftRun(cmd, heldSide, bound.Held), e.draftRun(cmd, brokeSide, bound.Broke))
+	if err != nil {
 		return err
 	}
 	code := cli.ExitExpected
@@ -107,7 +101,8 @@ func (e *envelopeCommand) writeFigure(out io.Writer, s *scenarios.Scenario, draw
 		table.Wrap(out, "", "", chart.GateViewWarning)
 		figure = figure.WithWarning(chart.GateViewWarning)
 	}
-	return e.figures.write(out, e.folder, envelopeName, func() (*chart.Figure, error) { return figure, err })
+	return e.figures.write(out, e.folder, envelopeName, func() (*chart.Figure, error) { return figure, err },
+		e.publishRuns)
 }
 
 // sayConfidence states how often a value may fail although none of its seeds did.
@@ -125,35 +120,6 @@ func (e *envelopeCommand) subject() string {
 
 func (e *envelopeCommand) phaseAxis(i int, a envelope.Axis) chart.PhaseAxis {
 	return chart.PhaseAxis{Name: e.names[i], Duration: a.Magnitude.Duration()}
-}
-
-// save writes the run on one side of the threshold. If there is none, it removes that of an earlier search.
-func (e *envelopeCommand) save(cmd *cobra.Command, folder string, probe *envelope.Probe) error {
-	if err := reports.Replaceable(folder); err != nil {
-		return cli.Usage("--out: %s: %w", folder, err)
-	}
-	if probe == nil {
-		return os.RemoveAll(folder)
-	}
-	setup := runner.Setup{
-		Scenario: probe.Scenario, Implementation: e.search.Implementation, Seed: probe.Seed, Transport: e.search.Transport,
-		Strategy: cmp.Or(probe.Scenario.Strategy, strategy.Uniform), Trace: sim.Full, Locks: e.search.Locks,
-	}
-	outcome, err := runner.Finish(new(testing.T), setup)
-	if err != nil {
-		return cli.Internal(err)
-	}
-	if _, broke := outcome.Find(runner.Wanted{Property: e.search.Property}); broke != probe.Broke {
-		return cli.Fail(cli.ExitNotDeterministic, fmt.Sprintf("seed %d had another result when it was rerun", probe.Seed))
-	}
-	panicked := panics.Catch(func() { _, err = save.KeepOutcome(folder, setup, outcome, e.search.Property) })
-	if panicked != nil { // the threshold does not depend on it
-		cli.WriteLine(cmd.ErrOrStderr(), "note: ", fmt.Sprintf("%s could not be written: %v", folder, panicked))
-	}
-	if err != nil {
-		return cli.Internal(err)
-	}
-	return nil
 }
 
 // grid runs every pair of values and draws the phase diagram.

@@ -11,7 +11,6 @@ import (
 	"gonum.org/v1/plot/vg"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/reports/chart"
 )
@@ -64,9 +63,8 @@ func paperLength(name string, least vg.Length) func(string) (vg.Length, error) {
 
 // draw writes a figure of each kind, prints where it is or why there is none, and counts them.
 func (f *figureFlags) draw(
-	out io.Writer, folder string, kinds []string, draw func(kind string) (*chart.Figure, error),
+	out io.Writer, d *draft, sub string, kinds []string, draw func(kind string) (*chart.Figure, error),
 ) (drawn int, err error) {
-	var captions []caption
 	for _, kind := range kinds {
 		figure, err := draw(kind)
 		if err != nil {
@@ -78,18 +76,15 @@ func (f *figureFlags) draw(
 			figure, entry.text = f.forPaper(figure)
 			f.noteSize(kind, figure)
 		}
-		if err := chart.WriteFigure(folder, kind, figure); err != nil {
+		if err := chart.WriteFigure(filepath.Join(d.dir, sub), kind, figure); err != nil {
 			return drawn, cli.Internal(err)
 		}
-		fmt.Fprintf(out, "%s: %s\n", kind, filepath.Join(folder, kind+".svg"))
+		fmt.Fprintf(out, "%s: %s\n", kind, filepath.Join(d.folder, sub, kind+".svg"))
 		f.noteGlyphs(figure)
-		captions = append(captions, entry)
+		d.captions[sub] = append(d.captions[sub], entry)
 		drawn++
 	}
-	if err := updateCaptions(folder, captions); err != nil {
-		return drawn, cli.Internal(err)
-	}
-	return drawn, save.PublishFigures(folder)
+	return drawn, nil
 }
 
 // forPaper returns the figure as the flags want it, and its entry in the captions file.
@@ -129,13 +124,23 @@ func (f *figureFlags) noteGlyphs(figure *chart.Figure) {
 	}
 }
 
-// write writes the one figure of a command.
-func (f *figureFlags) write(out io.Writer, folder, name string, draw func() (*chart.Figure, error)) error {
+// write writes the one figure of a command. If there is more to publish, besides does that once the figure is drawn.
+func (f *figureFlags) write(
+	out io.Writer, folder, name string, draw func() (*chart.Figure, error), besides func() error,
+) error {
 	figure, err := draw()
 	if err != nil {
 		return cli.Internal(err)
 	}
-	_, err = f.draw(io.Discard, folder, []string{name}, func(string) (*chart.Figure, error) { return figure, nil })
+	kind := figureKind(name)
+	folder = kind.Destination(folder, true)
+	err = writeResult(kind, folder, func(d *draft) error {
+		_, err := f.draw(io.Discard, d, "", []string{name}, func(string) (*chart.Figure, error) { return figure, nil })
+		if err != nil || besides == nil {
+			return err
+		}
+		return besides()
+	})
 	if err == nil {
 		fmt.Fprintf(out, "written to %s as %s.csv, .svg, .png and .pdf\n", visible.Line(folder), name)
 	}

@@ -101,7 +101,7 @@ func (h *herdCommand) run(cmd *cobra.Command, _ []string) error {
 	if err != nil {
 		return err
 	}
-	folder, err := cli.OutFolder(cmd, filepath.Join(cli.OutputFolder, "herd"))
+	folder, err := cli.ResultFolder(cmd, filepath.Join(cli.OutputFolder, "herd"), figureKind("herd").Check)
 	if err != nil {
 		return err
 	}
@@ -139,7 +139,7 @@ func (h *herdCommand) run(cmd *cobra.Command, _ []string) error {
 	}
 	p.End()
 	table.Text(cmd.OutOrStdout(), []string{"LOCK", "CLIENTS", "REQUESTS EACH", "WAKE-UPS EACH", "MEAN HANDOFF"}, rows)
-	return h.figures.write(cmd.OutOrStdout(), folder, "herd", curves.Figure)
+	return h.figures.write(cmd.OutOrStdout(), folder, "herd", curves.Figure, nil)
 }
 
 // measureHerd counts the server's work from the first release to the last grant, and averages the handoff time.

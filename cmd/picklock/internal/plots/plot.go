@@ -65,19 +65,15 @@ It exits 0 if it drew something, and 2 if not.`,
 // plotFolder is what is written without --out.
 func plotFolder() string { return filepath.Join(cli.OutputFolder, "plots") }
 
-func (p *plotCommand) run(cmd *cobra.Command, args []string) error {
+func (p *plotCommand) run(cmd *cobra.Command, args []string) (err error) {
 	if len(args) == 0 {
 		return cli.Usage("want the directory of a run, or a history file")
 	}
 	if cmd.Flags().Changed("impl") && len(p.locks) == 0 {
 		return cli.Usage("--impl: want the locks to draw, with commas")
 	}
-	folder, err := cli.OutFolder(cmd, plotFolder())
-	if err != nil {
-		return err
-	}
 	if file := savedSweep(args[0]); file != "" && len(args) == 1 {
-		return p.redraw(cmd, file, folder)
+		return p.redraw(cmd, file)
 	}
 	for _, flag := range []string{"label", "predicted", "x-scale", "y-scale"} {
 		if cmd.Flags().Changed(flag) {
@@ -85,6 +81,11 @@ func (p *plotCommand) run(cmd *cobra.Command, args []string) error {
 		}
 	}
 	if p.kinds, err = p.kindsAmong(cmd, chart.PlotKinds()); err != nil {
+		return err
+	}
+	result := plotKind(FigureFiles("", p.kinds...)...)
+	folder, err := cli.ResultFolder(cmd, plotFolder(), result.Check)
+	if err != nil {
 		return err
 	}
 	files, err := findRuns(args)
@@ -103,9 +104,12 @@ func (p *plotCommand) run(cmd *cobra.Command, args []string) error {
 			samples[0].Page = page.New(samples[0].Timeline, nil, nil, trace)
 		}
 	}
-	out := cmd.OutOrStdout()
-	drawn, err := p.figures.draw(out, folder, p.kinds, func(kind string) (*chart.Figure, error) {
-		return chart.DrawPlot(kind, samples...)
+	out, drawn := cmd.OutOrStdout(), 0
+	err = writeResult(result, folder, func(d *draft) (err error) {
+		drawn, err = p.figures.draw(out, d, "", p.kinds, func(kind string) (*chart.Figure, error) {
+			return chart.DrawPlot(kind, samples...)
+		})
+		return err
 	})
 	if err != nil {
 		return err

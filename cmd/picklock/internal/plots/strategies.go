@@ -110,7 +110,7 @@ func (s *strategiesCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	folder, err := cli.OutFolder(cmd, filepath.Join(cli.OutputFolder, "strategies"))
+	folder, err := cli.ResultFolder(cmd, filepath.Join(cli.OutputFolder, "strategies"), figureKind("strategies").Check)
 	if err != nil {
 		return err
 	}
@@ -154,7 +154,7 @@ func (s *strategiesCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	p.End()
 	table.Text(cmd.OutOrStdout(), header, rows)
-	return (&figureFlags{cmd: cmd}).write(cmd.OutOrStdout(), folder, "strategies", curves.Figure)
+	return (&figureFlags{cmd: cmd}).write(cmd.OutOrStdout(), folder, "strategies", curves.Figure, nil)
 }
 
 // measure searches for a bug with one strategy in every range.

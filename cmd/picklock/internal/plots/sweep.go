@@ -3,7 +3,6 @@ package plots
 import (
 	"cmp"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -20,7 +19,6 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/near"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/chart"
-	"github.com/picklock-dev/picklock/reports/index"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -39,6 +37,8 @@ type sweepCommand struct {
 	predicted []string
 	gateView  bool
 
+	// scenarioText is the file of the first lock's scenario.
+	scenarioText []byte
 	// found is the first run that showed what is counted.
 	found *measure.SweepRun
 }
@@ -180,10 +180,6 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	folder, err := cli.OutFolder(cmd, filepath.Join(cli.OutputFolder, "sweep", sweep.Entrants[0].Scenario.Name))
-	if err != nil {
-		return err
-	}
 	table, err := disk.NewSpool()
 	if err != nil {
 		return cli.Internal(err)
@@ -207,6 +203,10 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 	if err := addPredictions(totals, s.predicted); err != nil {
 		return err
 	}
+	folder, err := s.folder(cmd, sweep, totals, nil)
+	if err != nil {
+		return err
+	}
 	err = s.perform(cmd, sweep, totals)
 	ran, all := totals.Runs()
 	progress := fmt.Sprintf("after %d of %s", ran, quantity.Plural(all, "run"))
@@ -220,8 +220,13 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 	case ran < all && ctx.Err() == nil:
 		fmt.Fprintf(cmd.OutOrStdout(), "the budget ended %s\n\n", progress)
 	}
-	if !cmd.Flags().Changed("out") {
-		folder = s.ownFolder(folder, table)
+	if cmd.Flags().Changed("out") {
+		folder = sweepKind(totals).Destination(folder, ran == all || ctx.Err() == nil)
+	} else {
+		folder, err = s.folder(cmd, sweep, totals, table)
+	}
+	if err != nil {
+		return err
 	}
 	switch err = s.write(cmd, folder, sweep, totals, table); {
 	case err == nil && ctx.Err() != nil:
@@ -284,52 +289,4 @@ func (s *sweepCommand) quantities() (names []string) {
 		names = append(names, string(values[0].Quantity))
 	}
 	return names
-}
-
-// ownFolder is a folder for this sweep: its quantities name it, and a number if another sweep has that name already.
-func (s *sweepCommand) ownFolder(base string, table *disk.Spool) string {
-	base = filepath.Join(base, cli.FileName(strings.Join(s.quantities(), " ")))
-	for n, folder := 2, base; ; n++ {
-		if !table.Conflicts(filepath.Join(folder, SweepFile)) {
-			return folder
-		}
-		folder = fmt.Sprintf("%s-%d", base, n)
-	}
-}
-
-// write writes the tables and the figures.
-func (s *sweepCommand) write(
-	cmd *cobra.Command, folder string, sweep *campaign.Sweep, totals *chart.SweepTotals, table *disk.Spool,
-) error {
-	out := cmd.OutOrStdout()
-	failed := totals.WriteText(out)
-	fmt.Fprintln(out)
-	err := disk.Replace(folder, disk.File{Name: SweepFile, Write: table.CopyTo},
-		disk.File{Name: index.SummaryFile, Write: totals.WriteSummary}, disk.File{Name: SavedSweepFile, Write: totals.Save},
-		disk.File{Name: scenarios.ScenarioFile, Write: disk.Text(string(sweep.Entrants[0].Scenario.YAML()))})
-	if err != nil {
-		return cli.Internal(fmt.Errorf("cannot write the table %s: %w", filepath.Join(folder, SweepFile), err))
-	}
-	kinds := chart.SweepKinds()
-	if s.find != "" { // the figure that was asked for comes first
-		kinds = append([]string{findPlot}, slices.DeleteFunc(kinds, func(kind string) bool { return kind == findPlot })...)
-	}
-	if _, err := s.figures.drawSweep(out, folder, totals, kinds); err != nil {
-		return err
-	}
-	fmt.Fprintf(out, "\nwritten to %s:\n  %s (one row per run), %s (this table), %s,\n"+
-		"  each plot as .svg, .png, .pdf and .csv, and all of them in %s\n", folder, SweepFile, index.SummaryFile,
-		scenarios.ScenarioFile, SweepPageFile)
-	if s.find != "" {
-		fmt.Fprintf(out, "the plot for --find %s is %q\n", s.find, findPlot)
-	}
-	if err := s.keepFound(out, folder, sweep); err != nil {
-		return cli.Internal(err)
-	}
-	sayIncomplete(out, totals)
-	if failed != nil {
-		return cli.Fail(cli.ExitUnknown, fmt.Sprintf("a run failed: %s, %s, seed %d: %s", failed.Implementation,
-			failed.Varied(), failed.Seed, failed.Error))
-	}
-	return nil
 }

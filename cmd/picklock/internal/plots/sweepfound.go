@@ -1,15 +1,11 @@
 package plots
 
 import (
-	"errors"
 	"fmt"
 	"io"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"strconv"
 
-	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -20,18 +16,11 @@ import (
 // values, and would get the excuses of a gate.
 const foundFile = "found.yaml"
 
-// keepFound saves that scenario, and prints the command that repeats and explains its run.
-func (s *sweepCommand) keepFound(out io.Writer, folder string, sweep *campaign.Sweep) error {
+// sayFound prints the command that repeats and explains that run.
+func (s *sweepCommand) sayFound(out io.Writer, folder string, sweep *campaign.Sweep) {
 	run, file := s.found, filepath.Join(folder, foundFile)
-	if run == nil { // that of an earlier sweep would be taken for this one's
-		err := os.Remove(file)
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return err
-		}
-		return nil
-	}
-	if err := disk.ReplaceText(file, run.ScenarioText); err != nil {
-		return fmt.Errorf("cannot write %s: %w", file, err)
+	if run == nil {
+		return
 	}
 	seed := strconv.FormatUint(run.Seed, 10)
 	words := []string{"hunt", file, "--impl", run.Implementation, "--seeds", seed + "-" + seed}
@@ -44,5 +33,4 @@ func (s *sweepCommand) keepFound(out io.Writer, folder string, sweep *campaign.S
 	}
 	fmt.Fprintf(out, "to see the first run that was found, with %s:\n  %s\n", visible.Line(run.Varied()),
 		s.flags.In.Again(words...))
-	return nil
 }

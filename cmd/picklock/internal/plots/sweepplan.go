@@ -77,6 +77,9 @@ func (s *sweepCommand) entrant(word string, lock source.NamedLock) (campaign.Ent
 	if err != nil {
 		return campaign.Entrant{}, err
 	}
+	if s.scenarioText == nil {
+		s.scenarioText = scenario.AsWritten()
+	}
 	if i := slices.Index(s.quantities(), string(scenarios.VaryLoss)); i >= 0 {
 		scenario = withOwnLoss(s.flags.In, scenario, entry.Name, s.vary[i][0].Value)
 	}

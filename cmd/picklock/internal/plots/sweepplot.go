@@ -12,7 +12,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/table"
@@ -60,7 +59,7 @@ func (f *figureFlags) registerScales(cmd *cobra.Command) {
 
 // drawSweep writes the figures of a sweep and their page, and counts them. Where several quantities were varied and
 // there are several locks, each value of the others has a folder of plots.
-func (f *figureFlags) drawSweep(out io.Writer, folder string, totals *chart.SweepTotals, kinds []string) (int, error) {
+func (f *figureFlags) drawSweep(out io.Writer, d *draft, totals *chart.SweepTotals, kinds []string) (int, error) {
 	totals.XScale, totals.YScale = f.xScale, f.yScale
 	maps, names := map[string]*chart.Figure{}, []string{}
 	for _, m := range totals.HeatMaps() {
@@ -70,7 +69,7 @@ func (f *figureFlags) drawSweep(out io.Writer, folder string, totals *chart.Swee
 	}
 	var all []chart.NamedFigure
 	drawIn := func(sub string, names []string, part *chart.SweepTotals) error {
-		_, err := f.draw(out, filepath.Join(folder, sub), names, func(name string) (figure *chart.Figure, err error) {
+		_, err := f.draw(out, d, sub, names, func(name string) (figure *chart.Figure, err error) {
 			if figure = maps[name]; figure == nil {
 				figure, err = part.Draw(name)
 			}
@@ -93,10 +92,10 @@ func (f *figureFlags) drawSweep(out io.Writer, folder string, totals *chart.Swee
 		return 0, err
 	}
 	page := disk.File{Name: SweepPageFile, Write: func(w io.Writer) error { return totals.WritePage(w, all) }}
-	if err := disk.Replace(folder, page); err != nil {
+	if err := disk.WriteFiles(d.dir, page); err != nil {
 		return 0, cli.Internal(err)
 	}
-	return len(all), save.PublishFigures(folder)
+	return len(all), nil
 }
 
 // savedSweep finds the file of the sweep that an argument of plot names; "" if it names none.
@@ -122,7 +121,7 @@ func hasSweepFormat(name string) bool {
 }
 
 // redraw draws the figures of a saved sweep.
-func (p *plotCommand) redraw(cmd *cobra.Command, file, folder string) error {
+func (p *plotCommand) redraw(cmd *cobra.Command, file string) error {
 	text, err := textfile.Read(file, largestSavedSweep)
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
@@ -147,7 +146,16 @@ func (p *plotCommand) redraw(cmd *cobra.Command, file, folder string) error {
 	if err != nil {
 		return err
 	}
-	drawn, err := p.figures.drawSweep(cmd.OutOrStdout(), folder, totals, kinds)
+	kind := plotKind(sweepFigureFiles(totals, kinds)...)
+	folder, err := cli.ResultFolder(cmd, plotFolder(), kind.Check)
+	if err != nil {
+		return err
+	}
+	drawn := 0
+	err = writeResult(kind, folder, func(d *draft) (err error) {
+		drawn, err = p.figures.drawSweep(cmd.OutOrStdout(), d, totals, kinds)
+		return err
+	})
 	if err != nil {
 		return err
 	}

@@ -40,3 +40,9 @@ func WriteRun(folder string, run reports.Run) error {
 	run.Plots = chart.WritePlots
 	return reports.WriteFolder(folder, run)
 }
+
+// DraftRun writes the same files into a draft, for reports.Publish.
+func DraftRun(draft string, run reports.Run) error {
+	run.Plots = chart.WritePlots
+	return reports.Draft(draft, run)
+}

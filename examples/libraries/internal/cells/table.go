@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
 	"slices"
 
 	"github.com/picklock-dev/picklock/internal/base/disk"
@@ -107,10 +106,10 @@ func hasNull(line []byte) bool {
 
 // Write replaces a file at once, since it takes hours to make again.
 func (t Table) Write(path string) error {
-	return disk.Replace(filepath.Dir(path), disk.File{Name: filepath.Base(path), Write: func(w io.Writer) (err error) {
+	return disk.ReplaceFile(path, func(w io.Writer) (err error) {
 		for _, c := range t {
 			err = errors.Join(err, json.NewEncoder(w).Encode(c))
 		}
 		return err
-	}})
+	})
 }

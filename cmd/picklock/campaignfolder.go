@@ -1,0 +1,90 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/internal/base/outdir"
+	"github.com/picklock-dev/picklock/reports/ci"
+	"github.com/picklock-dev/picklock/reports/index"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+var resultKind = outdir.Kind{
+	Name: "result", Files: []string{index.ResultFile}, Recognize: outdir.ByMainFile(index.ResultFile, `-result/1"`),
+}
+
+// outFolder is the output directory of a campaign. Without --out, the index can take another name by itself.
+func (r *reporter) outFolder(cmd *cobra.Command) (string, error) {
+	return cli.ResultFolder(cmd, cli.OutputFolder, func(out string) error {
+		dir := r.shard.Folder(out)
+		err := cmp.Or(campaign.CheckJournal(dir), resultKind.Check(dir))
+		if err != nil || !cmd.Flags().Changed("out") {
+			return err
+		}
+		return index.Check(out)
+	})
+}
+
+func readResult(dir string) (*ci.Campaign, error) {
+	text, err := os.ReadFile(filepath.Join(dir, index.ResultFile))
+	if err != nil {
+		return nil, err
+	}
+	return ci.ReadJSON(bytes.NewReader(text))
+}
+
+// clearCampaign makes room for a new campaign. An unfinished one is set aside, so that it can still be resumed.
+func (r *reporter) clearCampaign(errOut io.Writer) error {
+	dir := r.shard.Folder(r.out)
+	result, err := readResult(dir)
+	isFinished := err == nil && result.Complete && result.OutOfBudget() == 0 && result.Seeds >= result.AllSeeds
+	journal, err := campaign.ReadJournal(dir)
+	if errors.Is(err, campaign.ErrNoJournal) || err == nil && (isFinished || journal.Seeds() == 0) {
+		return resultKind.Remove(dir)
+	}
+	previous, err := r.setAside()
+	if err == nil {
+		cli.WriteLine(errOut, "the unfinished campaign is set aside; resume it with: ", r.in.Again(r.resumeWords(previous)...))
+	}
+	return err
+}
+
+// resumeWords are the arguments that continue the campaign in an output directory.
+func (r *reporter) resumeWords(out string) []string {
+	words := []string{"run", "--resume"}
+	if out != cli.OutputFolder {
+		words = append(words, "--out", out)
+	}
+	if !r.shard.Whole() {
+		words = append(words, "--shard", r.shard.String())
+	}
+	return words
+}
+
+// setAside moves the campaign into a new output directory below its own, and returns that.
+func (r *reporter) setAside() (string, error) {
+	dir := r.shard.Folder(r.out)
+	for n := 1; ; n++ {
+		target := filepath.Join(dir, fmt.Sprintf("previous-%d", n))
+		err := os.Mkdir(target, 0o777)
+		if errors.Is(err, os.ErrExist) {
+			continue
+		}
+		if err == nil {
+			err = resultKind.Move(dir, r.shard.Folder(target))
+		}
+		if err == nil {
+			err = campaign.MoveJournal(dir, r.shard.Folder(target))
+		}
+		return target, err
+	}
+}

@@ -1,0 +1,79 @@
+package plots
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/base/outdir"
+	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/reports/index"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+// folder is that of --out. Otherwise the scenario and the quantities name it, with a number if it has another sweep.
+// Before the runs, there is no table to tell that by.
+func (s *sweepCommand) folder(
+	cmd *cobra.Command, sweep *campaign.Sweep, totals *chart.SweepTotals, table *disk.Spool,
+) (string, error) {
+	quantities := cli.FileName(strings.Join(s.quantities(), " "))
+	usual := filepath.Join(cli.OutputFolder, "sweep", sweep.Entrants[0].Scenario.Name, quantities)
+	return cli.ResultFolder(cmd, usual, func(dir string) error {
+		if file := filepath.Join(dir, SweepFile); table != nil && table.Conflicts(file) {
+			return &outdir.ConflictError{File: file, Why: "has other runs"}
+		}
+		return sweepKind(totals).Check(dir)
+	})
+}
+
+// write writes the tables and the figures.
+func (s *sweepCommand) write(
+	cmd *cobra.Command, folder string, sweep *campaign.Sweep, totals *chart.SweepTotals, table *disk.Spool,
+) error {
+	out := cmd.OutOrStdout()
+	failed := totals.WriteText(out)
+	fmt.Fprintln(out)
+	files := []disk.File{
+		{Name: SweepFile, Write: table.CopyTo},
+		{Name: index.SummaryFile, Write: totals.WriteSummary},
+		{Name: SavedSweepFile, Write: totals.Save},
+		{Name: scenarios.ScenarioFile, Write: disk.Text(string(s.scenarioText))},
+	}
+	if s.found != nil {
+		files = append(files, disk.File{Name: foundFile, Write: disk.Text(s.found.ScenarioText)})
+	}
+	kinds := chart.SweepKinds()
+	if s.find != "" { // the figure that was asked for comes first
+		kinds = append([]string{findPlot}, slices.DeleteFunc(kinds, func(kind string) bool { return kind == findPlot })...)
+	}
+	err := writeResult(sweepKind(totals), folder, func(d *draft) error {
+		err := disk.WriteFiles(d.dir, files...)
+		if err != nil {
+			return cli.Internal(fmt.Errorf("cannot write the table %s: %w", filepath.Join(folder, SweepFile), err))
+		}
+		_, err = s.figures.drawSweep(out, d, totals, kinds)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "\nwritten to %s:\n  %s (one row per run), %s (this table), %s,\n"+
+		"  each plot as .svg, .png, .pdf and .csv, and all of them in %s\n", folder, SweepFile, index.SummaryFile,
+		scenarios.ScenarioFile, SweepPageFile)
+	if s.find != "" {
+		fmt.Fprintf(out, "the plot for --find %s is %q\n", s.find, findPlot)
+	}
+	s.sayFound(out, folder, sweep)
+	sayIncomplete(out, totals)
+	if failed != nil {
+		return cli.Fail(cli.ExitUnknown, fmt.Sprintf("a run failed: %s, %s, seed %d: %s", failed.Implementation,
+			failed.Varied(), failed.Seed, failed.Error))
+	}
+	return nil
+}

@@ -1,0 +1,9 @@
+//go:build !unix
+
+package outdir
+
+import "os"
+
+func lockDirectory(string) (unlock func()) { return func() {} }
+
+func tryLock(*os.File) bool { return false }

@@ -1,0 +1,28 @@
+//go:build unix
+
+package outdir
+
+import (
+	"errors"
+	"os"
+
+	"golang.org/x/sys/unix"
+)
+
+// lockDirectory keeps other writers out, such as the tests and shards that share one index. On a file system without
+// locks it does nothing.
+func lockDirectory(dir string) (unlock func()) {
+	file, err := os.Open(dir)
+	if err != nil {
+		return func() {}
+	}
+	for {
+		err = unix.Flock(int(file.Fd()), unix.LOCK_EX)
+		if !errors.Is(err, unix.EINTR) {
+			return func() { _ = file.Close() }
+		}
+	}
+}
+
+// tryLock reports whether it got a lock, which lasts until the file is closed or the process ends.
+func tryLock(file *os.File) bool { return unix.Flock(int(file.Fd()), unix.LOCK_EX|unix.LOCK_NB) == nil }
