@@ -31,7 +31,6 @@ func (e *end) scheduleRead() {
 		w.At(w.Now()+coalescing, read)
 		return
 	}
-	w.skippedRounds = true
 	w.Observe(w.Now()+coalescing, func() {
 		e.node.waiter.repliedAt = w.now.Load()
 		read()

@@ -6,7 +6,7 @@ import (
 )
 
 // coalescedPolls has a waiter poll over the wire for an hour, and counts its attempts before and after punctualSpan.
-func coalescedPolls(t *testing.T, skipIdleRounds bool) (early, late int, result Result) {
+func coalescedPolls(t *testing.T, skipIdleRounds bool) (early, late int) {
 	t.Helper()
 	sent := func(point Point, m *Message) {
 		if point != PointSend {
@@ -20,7 +20,7 @@ func coalescedPolls(t *testing.T, skipIdleRounds bool) (early, late int, result 
 		}
 	}
 	config := Config{CoalesceReads: true, SkipIdleRounds: skipIdleRounds, Taps: []Tap{sent}}
-	result = Run(t, steady(config), func(w *World) {
+	result := Run(t, steady(config), func(w *World) {
 		w.NewNode(NodeConfig{Name: "server", Service: &echo{}})
 		waiter := w.NewNode(NodeConfig{Name: "c1"})
 		w.SetOversleep(&Oversleep{
@@ -40,16 +40,13 @@ func coalescedPolls(t *testing.T, skipIdleRounds bool) (early, late int, result 
 		w.RunUntil(time.Hour, nil)
 	})
 	clean(t, result)
-	return early, late, result
+	return early, late
 }
 
 func TestCoalescedReadsLetAWaiterOversleep(t *testing.T) {
-	allEarly, allLate, punctual := coalescedPolls(t, false)
-	early, late, skipping := coalescedPolls(t, true)
-	if allLate < 3000 || punctual.SkippedRounds {
-		t.Errorf("a saved run of an earlier release makes %d late attempts; skipped: %t", allLate, punctual.SkippedRounds)
-	}
-	if early != allEarly || late > 20 || !skipping.SkippedRounds {
-		t.Errorf("%d early attempts of %d, and %d late ones; skipped: %t", early, allEarly, late, skipping.SkippedRounds)
+	allEarly, allLate := coalescedPolls(t, false)
+	early, late := coalescedPolls(t, true)
+	if early != allEarly || late > 20 || allLate < 3000 {
+		t.Errorf("%d early attempts of %d, and %d late ones of %d", early, allEarly, late, allLate)
 	}
 }

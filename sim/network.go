@@ -642,7 +642,7 @@ func (e *end) execute(m *Message) {
 	}
 	reply := w.newMessage(e, messageReply)
 	reply.reply = value
-	reply.setReply(raw)
+	reply.raw = append(reply.raw[:0], raw...)
 	w.transmit(reply)
 }
 

@@ -37,7 +37,7 @@ func (r *Routine) Next(idle time.Duration, round func()) (cancel func()) {
 	r.began, r.delay = r.node.Monotonic(), r.period+skipped*r.interval()
 	t := &timer{process: process, function: func() { process.Do(0, round) }, task: process.inherited()}
 	t.start(r.delay, 0)
-	r.sleeping, w.routines, w.skippedRounds = t, append(w.routines, r), true
+	r.sleeping, w.routines = t, append(w.routines, r)
 	return func() { t.Stop() }
 }
 

@@ -36,8 +36,6 @@ type Result struct {
 	Blocked []lockcode.Blocked
 	// Unreachable are the first few addresses that were dialed and lead to no machine, sorted.
 	Unreachable []string
-	// SkippedRounds says that the run depends on Config.SkipIdleRounds.
-	SkippedRounds bool
 	// BlockedLoop is the first that a Proxy has reported; nil if none has.
 	BlockedLoop *BlockedLoop
 }
@@ -140,9 +138,9 @@ func (r *run) play() {
 	w := newWorld(r.config, &r.progress)
 	r.world.Store(w)
 	defer func() {
-		skipped, blocked := w.skippedRounds, w.blockedLoop.Load()
+		blocked := w.blockedLoop.Load()
 		r.result = w.finish()
-		r.result.SkippedRounds, r.result.BlockedLoop = skipped, blocked
+		r.result.BlockedLoop = blocked
 		r.finished = true
 	}()
 	defer func() {

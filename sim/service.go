@@ -1,10 +1,6 @@
 package sim
 
-import (
-	"time"
-
-	"github.com/cespare/xxhash/v2"
-)
+import "time"
 
 // Service is the program of a machine without goroutines: it answers on the engine's goroutine at the instant a
 // request arrives. A Redis machine is one.
@@ -77,7 +73,7 @@ func (c *ServiceConn) Write(p []byte) {
 	}
 	w := c.end.node.world
 	m := w.newMessage(c.end, messageData)
-	m.setReply(p)
+	m.raw = append(m.raw[:0], p...)
 	w.transmit(m)
 }
 
@@ -94,19 +90,8 @@ func (c *ServiceConn) say(value any, raw []byte, unasked bool) {
 	w := c.end.node.world
 	m := w.newMessage(c.end, messageReply)
 	m.reply, m.Unasked = value, unasked
-	m.setReply(raw)
-	w.transmit(m)
-}
-
-// setReply gives a service's message its bytes. A Session with the method Hashed(segment []byte) []byte can name other
-// bytes for the trace's hash, so that a reply which has grown since a release keeps the hashes of that release.
-func (m *Message) setReply(raw []byte) {
 	m.raw = append(m.raw[:0], raw...)
-	if session, ok := m.from.session.(interface{ Hashed(segment []byte) []byte }); ok {
-		if hashed := session.Hashed(raw); hashed != nil {
-			m.said = mix(uint64(messageData) ^ xxhash.Sum64(hashed))
-		}
-	}
+	w.transmit(m)
 }
 
 // Close ends the connection after everything written so far. Session.Closed is not called for it.

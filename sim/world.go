@@ -108,10 +108,9 @@ type World struct {
 	earlyTimeouts sync.Map // see EarlyTimeout
 	over          oversleeping
 
-	routines      []*Routine // that may be skipping rounds
-	skippedRounds bool
-	ownEvents     int
-	blockedLoop   atomic.Pointer[BlockedLoop]
+	routines    []*Routine // that may be skipping rounds
+	ownEvents   int
+	blockedLoop atomic.Pointer[BlockedLoop]
 
 	losses         []*packetLoss
 	retransmitting []*end // those that have segments

@@ -51,12 +51,12 @@ need, and saves the result with an editable script, shrunk.txt.
 --against shows the first event at which two runs differ, and its causes. Each
 can be a run directory, a replay file, a script or a trace.
 
-A script includes its expected output; --rewrite updates that.
+A script includes its expected events and result; --rewrite updates them.
 
 Exit codes:
   0   no violation, or the runs are the same
   1   the violation was reproduced, or the runs differ
-  3   a script's output differs from what it expects
+  3   a script's result differs from the one that it records
   5   the run was nondeterministic`,
 		Example: `  picklock replay picklock-out/latest
   picklock replay picklock-out/latest --shrink
@@ -188,15 +188,11 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 	}
 	sameProgram := isThisBuild(file.Program) && r.in.Pkg == nil // the lock of a test changes without a version
 	r.writeSameness(out, file, played, setup.Transport)
-	hangsAgain := file.Holds && file.BecameWarning(played.Outcome)
 	switch {
+	case played.OtherPattern:
+		cli.WriteLine(out, "violation reproduced: ", string(file.Property)+", but no longer by "+file.Mechanism)
 	case played.Shows:
-		if played.Choice.Wanted().Mechanism != file.Mechanism { // the file names a pattern that was wrong
-			file.Mechanism = ""
-		}
 		cli.WriteLine(out, "violation reproduced: ", file.Violation())
-	case hangsAgain:
-		cli.WriteLine(out, "a call returns late or never, although the file says that this holds: ", file.Violation())
 	case file.Holds && ofTable:
 		cli.WriteLine(out, "a CI check reports no violation of ", file.Violation())
 	case file.Holds && isExcused(played.Outcome, file.Property):
@@ -221,7 +217,7 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 		return cli.Exit(cli.ExitNotDeterministic)
 	case !played.Same && r.in.Pkg == nil && !repeats(setup, played.Hash):
 		return cli.Fail(cli.ExitNotDeterministic, "the run is nondeterministic: two replays had different traces")
-	case played.Shows || hangsAgain:
+	case played.Shows:
 		return cli.Exit(cli.ExitViolation)
 	default:
 		return nil
@@ -270,13 +266,12 @@ func (r *replayCommand) replayScript(out io.Writer, name string) error {
 			return cli.Internal(err)
 		}
 		cli.WriteLine(out, "\n", "updated "+name)
-	case script.BecameWarning(outcome):
-		cli.WriteLine(out, "\n", "the run is as "+name+" says, but its open call is now only a warning")
-		cli.WriteLine(out, "warning hung-call: ", outcome.Warnings[scenarios.HungCall])
 	default:
 		fmt.Fprintf(out, "\n%s\nupdate the script with: %s\n", script.Difference(events),
 			r.in.Again("replay", name, "--rewrite"))
-		return cli.Exit(cli.ExitDiffers)
+		if !script.HasResult(events) {
+			return cli.Exit(cli.ExitDiffers)
+		}
 	}
 	if checker.Overall(outcome.Verdicts) == checker.Violated {
 		return cli.Exit(cli.ExitViolation)
@@ -302,4 +297,7 @@ func (r *replayCommand) writeSameness(
 		why = fmt.Sprintf("picklock %s wrote it and this is %s", visible.Line(file.Program), thisVersion)
 	}
 	fmt.Fprintf(out, "the trace differs: hash %016x, recorded %016x; %s\n", played.Hash, file.Hash, why)
+	for _, caveat := range file.Caveats {
+		cli.WriteLine(out, "note: ", caveat)
+	}
 }

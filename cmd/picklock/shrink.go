@@ -64,7 +64,14 @@ func (r *replayCommand) shrinkReplay(cmd *cobra.Command, name string) error {
 	if sameFolder(out, folder) {
 		return cli.Usage("--out: %s contains the run to shrink; choose another directory", out)
 	}
+	played, err := file.Play(new(testing.T), setup)
+	if err != nil {
+		return cli.Internal(fmt.Errorf("replay %s: %w", name, err))
+	}
 	shrink := &search.Shrink{Setup: setup, Wanted: file.Wanted}
+	if played.OtherPattern {
+		shrink.Wanted = played.Choice.Wanted()
+	}
 	return r.shrinking.shrink(cmd, shrink, name, out)
 }
 

@@ -199,8 +199,8 @@ func storedLocks() *runner.Locks {
 // expectLinesKept wants each line of a stored text in the one that was read, in order.
 func expectLinesKept(t *testing.T, stored, read string) {
 	t.Helper()
-	rest := strings.Split(read, "\n")
-	for line := range strings.SplitSeq(upgrade.Format(stored), "\n") {
+	rest, migrated := strings.Split(read, "\n"), strings.NewReplacer("flood cut-short", "flood cut-at-share")
+	for line := range strings.SplitSeq(migrated.Replace(upgrade.Oversleep(stored)), "\n") {
 		i := slices.Index(rest, line)
 		if i < 0 {
 			t.Fatalf("the line %q is missing in\n%s", line, read)
@@ -214,7 +214,9 @@ func openReplay(t *testing.T, file string) {
 	if replay == nil { // otherwise the error says that a stand-in cannot run it
 		t.Fatal(err)
 	}
-	expectLinesKept(t, read(t, file), replay.String())
+	// Format 2 names its scenario, and has settings that every run now has.
+	formatLines := regexp.MustCompile(`(?m)^(\w+ replay 2|scenario .*|idle-rounds .*|reply-timeout .*)\n`)
+	expectLinesKept(t, formatLines.ReplaceAllString(read(t, file), ""), replay.String())
 }
 
 func openScript(t *testing.T, file string) {

@@ -119,7 +119,7 @@ func TestStoredRunsKeepTheirResults(t *testing.T) {
 			args := append([]string{"replay", name}, r.in(storedCode[path.Dir(file)])...)
 			switch {
 			case path.Base(file) == "shrunk.txt":
-				r.expect(cli.ExitViolation, "^the run is as", args...)
+				r.expect(cli.ExitViolation, "^the (run|result) is as", args...)
 			case strings.Contains(text, "\nholds "):
 				r.expect(cli.ExitExpected, "as the file says: |^a CI check reports no violation", args...)
 			default:

@@ -20,7 +20,7 @@ type abandonedAcquires struct {
 // that is idle or waits, since the engine cannot tell their timers from the others.
 func (r *run) followAbandoned(m *sim.Message) {
 	call, _ := m.Purpose.(*requests.Call)
-	if !call.GaveUp() || !r.setup.Oversleep.Anywhere || !r.mayOversleep() || r.scenario.Server != scenarios.RedisMachine {
+	if !call.GaveUp() || !r.mayOversleep() || r.scenario.Server != scenarios.RedisMachine {
 		return
 	}
 	node := m.Client()
@@ -40,7 +40,7 @@ func (r *run) followAbandoned(m *sim.Message) {
 	switch {
 	case abandoned.requests < countedAttempts+fewAttempts*len(abandoned.calls): // they may only be cleaning up
 	case abandoned.waiters != len(abandoned.calls):
-		abandoned.waiters, r.spun = len(abandoned.calls), true
+		abandoned.waiters = len(abandoned.calls)
 		node.SetWaiting(waiting + abandoned.waiters)
 		if waiting == 0 {
 			node.WaiveAttempts(r.scenario.Lease / stepsPerLease)

@@ -26,6 +26,10 @@ type testCase struct {
 	eventLimit  int
 	lockSlot    int // in a Redis Cluster, see findLockSlot
 	footprint   footprint
+	// isPreliminary marks a run that finds the footprint. Its pauses grow, although nobody oversleeps.
+	isPreliminary bool
+	// isKeyExperiment marks a run that finds lock keys. It leaves a client that spins to the runs of the workload.
+	isKeyExperiment bool
 	// recordsRecovery says that the calls of the recovery check are recorded, because it has failed before.
 	recordsRecovery bool
 	// clockOffset is added to all wall clocks.

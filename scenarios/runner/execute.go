@@ -60,8 +60,6 @@ type run struct {
 	exposed  exposure
 	runaway  runaway
 	faulted  atomic.Bool // the history has a fault
-	pace     *paceWatch
-	spun     bool // a client has been slowed down outside of a wait
 	// dials counts those of each machine since a server last replied to it.
 	dials map[*sim.Node]int
 	// idleRequests are the latest that were sent outside of calls and holds.
@@ -126,7 +124,7 @@ func (r *run) execute(t *testing.T) *recording {
 		CoalesceReads: r.scenario.Reads == scenarios.CoalescedReads, IgnoreBlocked: r.turn != nil,
 		LinuxTCP: r.rules.linuxTCP, BackOff: r.rules.tcpBacksOff,
 		LongestPoll: max(r.scenario.Lease, time.Second), OnDial: r.followRedials, ResendJitter: r.rules.drawsResends,
-		OnClockChange: r.readClock, SkipIdleRounds: !r.setup.AllIdleRounds,
+		OnClockChange: r.readClock, SkipIdleRounds: true,
 		StrictResends: r.rules.strictResends,
 	}
 	if r.explore(&config); r.schedule != nil {
@@ -137,7 +135,7 @@ func (r *run) execute(t *testing.T) *recording {
 	rec, o := &r.recording, r.recording.outcome
 	o.Plan, o.Origins, o.Swarmed, o.Targeted = r.setup.Plan, r.drawn.Templates, r.drawn.Swarmed, r.drawn.Targeted
 	o.Hash, o.Events, o.Trace, o.Output = result.Hash, result.Events, result.Trace, result.Output
-	o.SkippedIdleRounds, rec.blockedLoop = o.SkippedIdleRounds || result.SkippedRounds, result.BlockedLoop
+	rec.blockedLoop = result.BlockedLoop
 	r.policy.report(r, &result)
 	o.Instrumented, o.Err = sim.Instrumented(), cmp.Or(result.Err, o.Err, effort.Note(r.scenario.Name, r.sent))
 	if r.injector != nil {

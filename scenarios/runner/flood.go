@@ -48,7 +48,7 @@ func (c *testCase) mayPassWithViolation() bool {
 // ends at a later violation only if it then exceeds the limit.
 func (c *testCase) executeWithinShare(t *testing.T) *recording {
 	isTraced := c.setup.Trace == sim.Full
-	if isTraced && !c.setup.FloodByPace {
+	if isTraced {
 		traced := newRun(c)
 		rec, stopped := traced.executeUntil(t, traced.mayFlood)
 		if !stopped {
@@ -89,12 +89,6 @@ func (c *testCase) untracedRun() *run {
 
 // executeUpToFlood ends a run at a flood, and describes that. The text is empty if there was none.
 func (r *run) executeUpToFlood(t *testing.T) (rec *recording, flood string) {
-	if r.setup.FloodByPace {
-		r.pace = &paceWatch{calls: map[*sim.Node]*watchedCall{}}
-		r.enough = func() bool { return r.pace.flood != "" }
-		rec = r.execute(t)
-		return rec, r.pace.flood
-	}
 	rec, stopped := r.executeUntil(t, r.hasUsedShare)
 	if stopped {
 		flood = fmt.Sprintf("it uses 1/%d of the limit on events in its first %v", floodPart,

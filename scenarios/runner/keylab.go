@@ -38,7 +38,7 @@ func (x *keyExperiment) newRun(s lockkeys.Setting) *run {
 	if x.err != nil {
 		return nil
 	}
-	c := testCase{entry: x.entry, policy: x.policy, eventLimit: x.eventLimit}
+	c := testCase{entry: x.entry, policy: x.policy, eventLimit: x.eventLimit, isKeyExperiment: true}
 	c.expectation.Knobs = x.expectation.Knobs
 	c.setup = Setup{Implementation: x.entry.Name, Transport: Wire, Seed: 1, Oversleep: Oversleep{After: fewAttempts}}
 	if s.Varied {

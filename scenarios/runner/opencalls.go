@@ -61,7 +61,6 @@ func (r *run) awaitOpenCalls() {
 			call.lastTimer = call.by.process.LastTimer(openCallHorizon)
 			overdue = append(overdue, call)
 			r.recording.overdue = append(r.recording.overdue, warning.OverdueCall{Call: call.Index, Waited: waited})
-			r.recording.outcome.Overdue = append(r.recording.outcome.Overdue, call.Index)
 		}
 	}
 	if waited < patience || len(overdue) == 0 {

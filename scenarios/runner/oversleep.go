@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/base/upgrade"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 	"github.com/picklock-dev/picklock/sim"
@@ -17,7 +18,8 @@ import (
 )
 
 // Oversleep says whether the waiters of a user-supplied lock skip attempts that can only be refused again, see
-// sim.Oversleep. The zero value skips none.
+// sim.Oversleep. So do clients that spin outside of an acquire, and the pauses grow after which picklock repeats an
+// acquire. The zero value skips nothing.
 type Oversleep struct {
 	// After is how many attempts of each call are never skipped.
 	After int
@@ -26,12 +28,6 @@ type Oversleep struct {
 	// Brief leaves out more of what only repeats itself: a waiter tries once for each change, and endless programs stop
 	// soon after the last fault, also on ZooKeeper. Jobs and loops ignore it.
 	Brief bool `json:",omitempty"`
-	// Anywhere extends it to ZooKeeper, and to a client that spins outside of an acquire. Replay files of earlier
-	// releases lack it.
-	Anywhere bool `json:",omitempty"`
-	// Paced lets the pauses grow after which picklock repeats an acquire that returns at once. Replay files of earlier
-	// releases lack it.
-	Paced bool `json:",omitempty"`
 }
 
 const (
@@ -42,14 +38,12 @@ const (
 	// A Sparing run leaves spinningAttempts of each call alone, and has sparingSteps within the liveness bound.
 	spinningAttempts, sparingSteps = 2048, 32
 
-	afterPrefix, anywhereSuffix, briefSuffix, untilHealSuffix = "after-", "-anywhere", "-brief", "-until-heal"
-
-	pacedSuffix = "-paced"
+	afterPrefix, briefSuffix, untilHealSuffix = "after-", "-brief", "-until-heal"
 )
 
 // OversleepOf is how a seed of a search oversleeps.
 func OversleepOf(s *scenarios.Scenario, seed uint64) Oversleep {
-	o := Oversleep{After: fewAttempts, Anywhere: true, Paced: true}
+	o := Oversleep{After: fewAttempts}
 	// An enumerated case follows its base run. The name shifts the choice, since most scenarios have only a few seeds.
 	if s.Cases != scenarios.Enumerated && (seed+uint64(crc32.ChecksumIEEE([]byte(s.Name))))%countingSeeds == 0 {
 		o.After = countedAttempts
@@ -63,12 +57,6 @@ func (o Oversleep) String() string {
 		return ""
 	}
 	text := afterPrefix + strconv.Itoa(o.After)
-	if o.Anywhere {
-		text += anywhereSuffix
-	}
-	if o.Paced {
-		text += pacedSuffix
-	}
 	if o.Brief {
 		text += briefSuffix
 	}
@@ -80,10 +68,9 @@ func (o Oversleep) String() string {
 
 // ParseOversleep reads what String writes.
 func ParseOversleep(text string) (o Oversleep, err error) {
+	text = upgrade.Oversleep(text)
 	number, untilHeal := strings.CutSuffix(strings.TrimPrefix(text, afterPrefix), untilHealSuffix)
 	number, o.Brief = strings.CutSuffix(number, briefSuffix)
-	number, o.Paced = strings.CutSuffix(number, pacedSuffix)
-	number, o.Anywhere = strings.CutSuffix(number, anywhereSuffix)
 	o.After, err = strconv.Atoi(number)
 	if o.UntilHeal = untilHeal; err != nil || o.After < 1 || o.String() != text {
 		return Oversleep{}, fmt.Errorf("want a number of attempts, as in %s or %s", Oversleep{After: fewAttempts},
@@ -97,7 +84,7 @@ func (o Oversleep) Sparing() Oversleep {
 	if o.After == 0 {
 		return o
 	}
-	return Oversleep{After: max(o.After, spinningAttempts), Anywhere: o.Anywhere, Paced: o.Paced}
+	return Oversleep{After: max(o.After, spinningAttempts)}
 }
 
 // beginOversleep lets the waiters oversleep as the setup says.
@@ -110,8 +97,7 @@ func (r *run) beginOversleep() {
 
 // mayOversleep leaves out the scenarios that measure a lock, which need all attempts.
 func (c *testCase) mayOversleep() bool {
-	s, o := c.scenario, c.setup.Oversleep
-	return o.After > 0 && c.policy.opaque && c.rules.oversleeps && (s.Server == scenarios.RedisMachine || o.Anywhere)
+	return c.setup.Oversleep.After > 0 && c.policy.opaque && c.rules.oversleeps
 }
 
 // timesLock reports whether a scenario is written for a warning about a lock's timing. Its waiters oversleep only
@@ -148,11 +134,8 @@ func (r *run) oversleep(o Oversleep, oneWaiter bool) {
 func (r *run) noteOversleep() (at time.Duration) {
 	at, overslept := r.world.Overslept()
 	pacedAt := time.Duration(r.pacing.latest.Load() - 1)
-	if paced := pacedAt >= 0; overslept || paced || r.settling.cutShort {
-		used := r.setup.Oversleep
-		used.Paced = paced
-		used.Anywhere = overslept && r.spun || (overslept || paced) && r.scenario.Server == scenarios.ZooKeeperMachine
-		r.recording.outcome.Oversleep = used
+	if overslept || pacedAt >= 0 || r.settling.cutShort {
+		r.recording.outcome.Oversleep = r.setup.Oversleep
 	}
 	return max(at, pacedAt)
 }

@@ -11,13 +11,15 @@ func TestParseOversleep(t *testing.T) {
 		{After: 2},
 		{After: 128, UntilHeal: true},
 		{After: 2, Brief: true},
-		{After: 2, Brief: true, Anywhere: true},
-		{After: 2, Paced: true},
-		{After: 2, Brief: true, Anywhere: true, Paced: true, UntilHeal: true},
+		{After: 2, Brief: true, UntilHeal: true},
 	} {
 		if got, err := ParseOversleep(want.String()); got != want || err != nil {
 			t.Errorf("%q is read as %v (%v)", want, got, err)
 		}
+	}
+	got, err := ParseOversleep("after-2-anywhere-paced-brief")
+	if got != (Oversleep{After: 2, Brief: true}) || err != nil {
+		t.Errorf("a stored value is read as %v (%v)", got, err)
 	}
 	for _, text := range []string{"", "2", "true", "after-", "after-0", "after--1", "after-+2", "after-2-until"} {
 		if got, err := ParseOversleep(text); err == nil {

@@ -30,7 +30,7 @@ type pacing struct {
 
 // mayPace leaves out the table of compare, which reports the waits.
 func (c *testCase) mayPace() bool {
-	return c.setup.Oversleep.Paced && c.entry.Library && c.rules.paces
+	return (c.setup.Oversleep.After > 0 || c.isPreliminary) && c.entry.Library && c.rules.paces
 }
 
 // Elapsed implements declared.Pacer.

@@ -119,13 +119,12 @@ func (c *testCase) preliminaryRun(of footprintKey, e *experiment, lease time.Dur
 		s.Programs[scenarios.Client(i)] = scenarios.Program{Steps: []scenarios.Step{{Verb: scenarios.Lock, Keys: of.keys}}}
 	}
 	setup := Setup{Scenario: s, Implementation: c.setup.Implementation, Seed: 1, Transport: Wire, FixedPlan: true}
-	setup.Oversleep.Paced = true
 	if e.otherHolder {
 		setup.Seed++ // for other tokens too
 	}
 	own := &testCase{
 		setup: setup, entry: c.entry, policy: c.policy, eventLimit: defaultEventLimit,
-		expectation: scenarios.Expectation{Knobs: c.expectation.Knobs},
+		expectation: scenarios.Expectation{Knobs: c.expectation.Knobs}, isPreliminary: true,
 	}
 	own.use(s)
 	return newRun(own)

@@ -11,7 +11,7 @@ const punctualDials = 150
 // followRedials lets the machine of a job oversleep while it has no call, and its client keeps dialing a server that it
 // cannot reach. Some clients do that every few seconds, and an outage lasts longer than a lease.
 func (r *run) followRedials(node *sim.Node) {
-	if !r.entry.Guarantees.IsJob() || r.setup.AllIdleRounds || !r.mayOversleep() {
+	if !r.entry.Guarantees.IsJob() || !r.mayOversleep() {
 		return
 	}
 	if r.dials == nil {
@@ -22,7 +22,6 @@ func (r *run) followRedials(node *sim.Node) {
 		return
 	}
 	if _, isIdle := r.waitingThreads(node); isIdle {
-		r.recording.outcome.SkippedIdleRounds = true
 		node.SetWaiting(1)
 		node.WaiveAttempts(r.scenario.Lease / stepsPerLease)
 	}

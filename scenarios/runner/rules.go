@@ -33,7 +33,7 @@ type rules struct {
 
 	// Shortcuts.
 	oversleeps       bool // waiters may skip attempts, and the run may be brief
-	paces            bool // see Oversleep.Paced
+	paces            bool // see pacing.go
 	oversleepsTimers bool // a built-in lock may oversleep in a build that is not instrumented
 	keepsOverlaps    bool // a run with an overlap is not repeated with punctual waiters
 	endsAtFlood      bool // a run may end at a violation that a flood of requests follows

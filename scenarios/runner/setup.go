@@ -46,20 +46,11 @@ type Setup struct {
 	Oversleep Oversleep `json:",omitzero"`
 	Rerun     Rerun     `json:",omitzero"`
 
-	// AllIdleRounds keeps servers from skipping idle rounds (see sim.Routine), and idle clients from skipping dials.
-	// A saved run that has skipped neither is replayed with it.
-	AllIdleRounds bool `json:",omitempty"`
-
-	// NoReplyTimeout keeps a connection of the repaired ZooKeeper locks that brings only watch events, as releases up to
-	// 3066aaff did. A saved run in which no such connection was closed is replayed with it.
-	NoReplyTimeout bool `json:",omitempty"`
 	// WholeFlood keeps a flood of requests from ending the run, see Outcome.CutShort. Set it if the violation may be
 	// accepted.
 	WholeFlood bool `json:",omitempty"`
 	// ListsSkipped asks for Outcome.Skipped.
 	ListsSkipped bool `json:",omitempty"`
-	// FloodByPace ends the run where 70aa7684 did. A run that that release has cut short and saved is replayed with it.
-	FloodByPace bool `json:",omitempty"`
 
 	// Exchanges has the outcome tell what the servers were asked and answered.
 	Exchanges bool
@@ -103,10 +94,6 @@ type Outcome struct {
 	Decisions []strategy.Decision
 	// Oversleep is what a setup needs to make this run with these decisions; zero if no waiter overslept.
 	Oversleep Oversleep `json:",omitzero"`
-	// SkippedIdleRounds says that Setup.AllIdleRounds would have given another hash.
-	SkippedIdleRounds bool `json:",omitempty"`
-	// ReplyTimedOut says the same of Setup.NoReplyTimeout.
-	ReplyTimedOut bool `json:",omitempty"`
 	// Unconfirmed says that a late waiter can have caused a violation, and that Setup.Rerun has left out the rerun.
 	Unconfirmed bool `json:",omitempty"`
 	// Steps are those that the threads began, thread by thread; nil without a full trace.
@@ -131,8 +118,6 @@ type Outcome struct {
 	// Skipped has the invocations of the calls of a job that returned without work and without waiting. It is nil unless
 	// the setup asks for it.
 	Skipped []int64 `json:",omitempty"`
-	// Overdue has the invocations of the open calls for which the run has waited in vain after its workload.
-	Overdue []int64 `json:",omitempty"`
 	// Busy has, for each server with a service time, the periods in which it worked.
 	Busy [][]sim.Range `json:"-"`
 	// Trail answers Setup.Route.

@@ -30,7 +30,7 @@ type burst struct {
 // do, so that the run ends with its ordinary verdict. That is impossible if each round changes the server's data, and
 // the spinning itself is then the finding.
 func (r *run) followBurst(node *sim.Node) {
-	if !r.setup.Oversleep.Anywhere || !r.mayOversleep() || !sim.Instrumented() && !r.entry.Guest {
+	if !r.mayOversleep() || r.isKeyExperiment || !sim.Instrumented() && !r.entry.Guest {
 		return
 	}
 	c, now, s := r.clientOn(node), r.world.Now(), r.scenario
@@ -56,7 +56,7 @@ func (r *run) followBurst(node *sim.Node) {
 	case b.slowed:
 		node.Attempted()
 	case b.requests == spinningAttempts && !c.threaded && !slices.Contains(r.recorder.waiting, c):
-		b.slowed, r.spun = true, true
+		b.slowed = true
 		node.SetWaiting(1)
 	}
 }

@@ -26,7 +26,6 @@ func (r *run) tap(point sim.Point, m *sim.Message) {
 		r.winners.sends(request)
 		r.steps.sends(r, request, m)
 		r.turn.sends(r, request, m)
-		r.pace.sends(r, m)
 		r.date(request)
 		if request.Place > 0 {
 			m.Client().Attempted()

@@ -18,9 +18,6 @@ func (t *replyTimeout) EnableReplyTimeout() { t.isEnabled.Store(true) }
 
 func (t *replyTimeout) wrap(c *client, conn net.Conn) net.Conn {
 	r := c.run
-	if r.setup.NoReplyTimeout {
-		return conn
-	}
 	return &zkreplies.Conn{
 		Conn: conn,
 		// Reading the wall clock would draw from its jitter, and so change the run.
@@ -31,6 +28,5 @@ func (t *replyTimeout) wrap(c *client, conn net.Conn) net.Conn {
 			}
 			return r.scenario.SessionTimeout()
 		},
-		OnOverdue: func() { r.recording.outcome.ReplyTimedOut = true },
 	}
 }

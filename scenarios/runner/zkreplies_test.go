@@ -11,18 +11,21 @@ func TestReplyTimeoutFollowsTheLockAndNotItsName(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for lock, want := range map[string]bool{"zk/fair-repaired": true, "zk/fair-repaired!stall-ignored": false} {
+	hashOf := func(lock, name string) uint64 {
 		entry, err := Lookup(lock)
 		if err != nil {
 			t.Fatal(err)
 		}
-		entry.Name = "zk/renamed"
-		outcome, err := Run(t, Setup{Scenario: s, Implementation: entry.Name, Locks: global.With(entry), Seed: 1})
+		entry.Name = name
+		outcome, err := Run(t, Setup{Scenario: s, Implementation: name, Locks: global.With(entry), Seed: 1})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if outcome.ReplyTimedOut != want {
-			t.Errorf("%s under another name: ReplyTimedOut is %v, want %v", lock, outcome.ReplyTimedOut, want)
-		}
+		return outcome.Hash
+	}
+	const with, without = "zk/fair-repaired", "zk/fair-repaired!stall-ignored"
+	renamed := hashOf(with, "zk/renamed")
+	if renamed != hashOf(with, with) || renamed == hashOf(without, "zk/renamed") {
+		t.Errorf("under another name, %s must run as it does under its own, and not as %s", with, without)
 	}
 }

@@ -1,26 +1,34 @@
 package search
 
 import (
+	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 )
 
 // expectation is the text of Events, split into what happened and what the checkers made of it.
-type expectation struct{ events, violations, patterns []string }
+type expectation struct {
+	events, patterns []string
+	// result has each violation, or else nothingViolated.
+	result []string
+}
 
 func expectationOf(text string) (e expectation) {
 	for line := range strings.Lines(text) {
 		words := strings.Fields(line)
 		switch line = strings.Join(words, " "); {
 		case line == "":
+		case line == nothingViolated:
+			e.result = append(e.result, line)
 		case len(words) > 2 && words[1] == "violated:":
 			for _, kind := range words[2:] {
-				e.violations = append(e.violations, words[0]+" "+strings.TrimSuffix(kind, ","))
+				e.result = append(e.result, words[0]+" "+strings.TrimSuffix(kind, ","))
 			}
 		case len(words) > 2 && words[1] == "by":
 			e.patterns = append(e.patterns, words[0]+" "+words[2])
 		default:
-			e.events = append(e.events, line) // "nothing violated" too, so that it must match exactly
+			e.events = append(e.events, line)
 		}
 	}
 	return e
@@ -30,24 +38,45 @@ func subset(some, all []string) bool {
 	return !slices.ContainsFunc(some, func(s string) bool { return !slices.Contains(all, s) })
 }
 
-// Matches reports whether a run, as Play returns it, is the one that the script records. Spacing does not matter. A
-// newer checker may find further violations in a run that was already recorded as violating.
-func (s *Script) Matches(events string) bool {
-	want, got := expectationOf(s.Expected), expectationOf(events)
-	want.patterns = slices.DeleteFunc(want.patterns, func(line string) bool {
-		return mayBeWithdrawn(strings.Fields(line)[1], s.Setup)
-	})
-	return slices.Equal(want.events, got.events) && (len(want.violations) == 0) == (len(got.violations) == 0) &&
-		subset(want.violations, got.violations) && subset(want.patterns, got.patterns)
+// HasResult reports whether a run, as Play returns it, has the result that the script records: all its violations, or
+// none. A newer checker may find further violations in a run that was already recorded as violating.
+func (s *Script) HasResult(events string) bool {
+	want := expectationOf(s.Expected).result
+	return len(want) > 0 && subset(want, expectationOf(events).result)
 }
 
-// stillViolates says what became of the recorded violations in a run that differs.
-func (s *Script) stillViolates(events string) string {
-	switch want := expectationOf(s.Expected).violations; {
+// Matches reports whether the run also has the script's events and bug patterns. Spacing does not matter.
+func (s *Script) Matches(events string) bool {
+	want, got := expectationOf(s.Expected), expectationOf(events)
+	return s.HasResult(events) && slices.Equal(want.events, got.events) && subset(want.patterns, got.patterns)
+}
+
+// Difference says where a run first differs from the script, and what has become of its result.
+func (s *Script) Difference(events string) string {
+	difference := firstDifference(s.Expected, events)
+	switch want := expectationOf(s.Expected).result; {
+	case s.HasResult(events):
+		return "the result is as the script says, but " + difference
 	case len(want) == 0:
-		return ""
-	case subset(want, expectationOf(events).violations):
-		return "; the recorded violations still occur"
+		return difference
+	case slices.Contains(want, nothingViolated):
+		return difference + "; the script records no violation, and the run has one"
 	}
-	return "; a recorded violation no longer occurs"
+	return difference + "; a recorded violation no longer occurs"
+}
+
+func firstDifference(expected, events string) string {
+	want, have := strings.Split(expected, "\n"), strings.Split(events, "\n")
+	line := func(lines []string, i int) string {
+		if i >= len(lines) || lines[i] == "" {
+			return "nothing"
+		}
+		return strconv.Quote(strings.TrimSpace(lines[i]))
+	}
+	for i := range max(len(want), len(have)) {
+		if a, b := line(want, i), line(have, i); a != b {
+			return fmt.Sprintf("line %d of the run is %s, and the script says %s", i+1, b, a)
+		}
+	}
+	return "the run differs from the script"
 }

@@ -28,3 +28,15 @@ func mustRun(t *testing.T, setup runner.Setup) *runner.Outcome {
 	}
 	return outcome
 }
+
+// builtIn reads the files of built-in locks.
+var builtIn Files
+
+func playCase(t *testing.T, file string) (*PinnedRun, error) {
+	c, err := builtIn.ReadCase(file)
+	if err != nil {
+		return nil, err
+	}
+	run, _, err := c.Play(t)
+	return run, err
+}

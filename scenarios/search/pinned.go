@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -86,9 +85,8 @@ type PinnedRun struct {
 type Case struct {
 	File string
 	runner.Setup
-	// compare reports whether an outcome is the expected one, and what was seen.
+	// compare reports whether an outcome has the expected result, and what was seen.
 	compare func(*runner.Outcome) (bool, string)
-	finish  func(*testing.T, runner.Setup) (*runner.Outcome, error)
 }
 
 // ReadCase reads a replay file or a script.
@@ -98,18 +96,18 @@ func (f Files) ReadCase(name string) (*Case, error) {
 		if err != nil {
 			return nil, err
 		}
-		return &Case{name, script.Setup, script.compare, runner.Finish}, nil
+		return &Case{name, script.Setup, script.compare}, nil
 	}
 	replay, setup, err := f.ReadReplay(name)
 	if err != nil {
 		return nil, err
 	}
-	return &Case{name, setup, replay.compare, replay.finish}, nil
+	return &Case{name, setup, replay.compare}, nil
 }
 
 // Play runs the case.
 func (c *Case) Play(t *testing.T) (*PinnedRun, *runner.Outcome, error) {
-	outcome, err := c.finish(t, c.Setup)
+	outcome, err := runner.Finish(t, c.Setup)
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", c.File, err)
 	}
@@ -119,23 +117,26 @@ func (c *Case) Play(t *testing.T) (*PinnedRun, *runner.Outcome, error) {
 }
 
 func (r *Replay) compare(outcome *runner.Outcome) (bool, string) {
-	if _, shows := outcome.Find(r.Wanted); shows {
-		return !r.Holds, r.Violation() + " shows"
+	played := r.judge(outcome)
+	text := r.Violation() + " does not show"
+	switch {
+	case played.OtherPattern:
+		text = string(r.Property) + " shows, but no longer by " + r.Mechanism
+	case played.Shows:
+		text = r.Violation() + " shows"
 	}
-	if r.BecameWarning(outcome) {
-		return !r.Holds, becameWarning
+	if !played.Same {
+		text = strings.Join(append([]string{text, "the trace has changed"}, r.Caveats...), "; ")
 	}
-	return r.Holds, r.Violation() + " does not show"
+	return played.Shows != r.Holds, text
 }
 
 func (s *Script) compare(outcome *runner.Outcome) (bool, string) {
-	if s.BecameWarning(outcome) {
-		return true, becameWarning
+	events := Events(outcome)
+	if s.Matches(events) {
+		return true, "the run is as the script says"
 	}
-	if events := Events(outcome); !s.Matches(events) {
-		return false, s.Difference(events)
-	}
-	return true, "the run is as the script says"
+	return s.HasResult(events), s.Difference(events)
 }
 
 // ReadSetup reads the run of a replay file or of a script.
@@ -159,21 +160,4 @@ func (r *Replay) Violation() string {
 		return string(r.Property)
 	}
 	return string(r.Property) + " by " + r.Mechanism
-}
-
-// Difference says where events leave what is expected.
-func (s *Script) Difference(events string) string {
-	want, have := strings.Split(s.Expected, "\n"), strings.Split(events, "\n")
-	line := func(lines []string, i int) string {
-		if i >= len(lines) || lines[i] == "" {
-			return "nothing"
-		}
-		return strconv.Quote(strings.TrimSpace(lines[i]))
-	}
-	for i := range max(len(want), len(have)) {
-		if a, b := line(want, i), line(have, i); a != b {
-			return fmt.Sprintf("line %d of the run is %s, and the script says %s", i+1, b, a) + s.stillViolates(events)
-		}
-	}
-	return "the run differs from the script"
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/base/textfile"
 	"github.com/picklock-dev/picklock/internal/base/upgrade"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -25,9 +26,8 @@ import (
 
 // Replay is a run that can be run again, and what is to be seen then. Its text is the replay file:
 //
-//	picklock replay 2
+//	picklock replay 3
 //	program v0.1.0
-//	scenario dead-record
 //	implementation redis/getset
 //	transport direct
 //	strategy pct
@@ -40,39 +40,36 @@ import (
 //	  crash c1 on c1 after SETNX or on c1 after EVAL
 //	decisions
 //	  c1>redis SETNX #1 takes 1.5ms
+//	scenario
+//	  | name: dead-record
+//	  | clients: 3
+//	  | ...
 //	end
 //
 // The lines come in this order; those of the strategy, of the kind, of the mechanism and of decisions may be missing. A
 // line such as "oversleep after-2" before the seed says that waiters skip attempts, see runner.Oversleep. The line
-// "idle-rounds skipped" after it says the same of idle machines, see runner.Setup.AllIdleRounds. For the line
-// "reply-timeout reached" after that, see runner.Setup.NoReplyTimeout, and for "flood cut-at-share"
-// see runner.Setup.WholeFlood. "flood cut-short" is the same with runner.Setup.FloodByPace.
+// "flood cut-at-share" after it says that a flood of requests ended the run, see runner.Setup.WholeFlood.
 //
-// A scenario is one that comes with the program, or the file scenario.yaml beside the replay file. The plan says what
-// goes wrong and the decisions how long messages and spans of programs take; the seed decides everything else. A
-// decision about something that does not occur has no effect.
+// The plan says what goes wrong and the decisions how long messages and spans of programs take; the seed decides
+// everything else. A decision about something that does not occur has no effect.
 //
 // With "holds" in the place of "violated" the file tells of a run that must not show the violation, as one does once
 // the lock is repaired.
 type Replay struct {
 	// Program is the version that wrote the file: another version may run differently.
 	Program string
-	// Named is the scenario's name, or ScenarioFile. The scenario of the Setup is found by it.
-	Named string
 	// The Strategy of the Setup is the one that found the run.
 	runner.Setup
 	// Build is "instrumented" or "plain" for a user-supplied lock; "" if the file does not say.
 	Build string
 	Hash  uint64
-	// SkippedRounds is runner.Outcome.SkippedIdleRounds. Without it the run is replayed with all rounds.
-	SkippedRounds bool
-	// ReplyTimedOut is that of runner.Outcome. Without it the run is replayed with NoReplyTimeout, unless Holds is set.
-	ReplyTimedOut bool
 	// CutShort says that a flood of requests ended the run. Without it, none does.
 	CutShort bool
 	// Wanted is the violation, and Holds says that it must not be seen.
 	runner.Wanted
 	Holds bool
+	// Caveats say what the file does not record. They matter only if the run has changed.
+	Caveats []string
 }
 
 // ReplayFile is the name of the file in the folder of a violation.
@@ -80,30 +77,17 @@ const ReplayFile = "replay.txt"
 
 const (
 	replayFormat  = "picklock replay "
-	replayVersion = "2"
+	replayVersion = "3"
 
-	// A file without this setting is run with all rounds, as releases up to 51a622b8 ran it.
-	idleRounds, skipped = "idle-rounds", "skipped"
-
-	replyTimeout, reached = "reply-timeout", "reached"
-
-	flood, cutAtShare, cutByPace = "flood", "cut-at-share", "cut-short"
+	flood, cutAtShare = "flood", "cut-at-share"
 )
 
-// readFlood reads how a flood ended a saved run.
-func readFlood(value string, setup *runner.Setup) error {
+// checkFlood checks the value that says how a flood ended a saved run.
+func checkFlood(value string) error {
 	if value != cutAtShare && value != cutByPace {
-		return errors.New("want " + cutAtShare + " or " + cutByPace)
+		return errors.New("want " + cutAtShare)
 	}
-	setup.FloodByPace = value == cutByPace
 	return nil
-}
-
-func floodOf(setup *runner.Setup) string {
-	if setup.FloodByPace {
-		return cutByPace
-	}
-	return cutAtShare
 }
 
 // replayLine is a line "key value" of a replay file: how it is read and written.
@@ -120,12 +104,6 @@ var replayLines = []replayLine{
 		r.Program = value
 		return nil
 	}, func(r *Replay) string { return r.Program }},
-	{"scenario", "dead-record", false, func(r *Replay, value string) error {
-		if r.Named = value; value != scenarios.ScenarioFile && !scenarios.IsName(value) {
-			return fmt.Errorf("want the name of a scenario, or %s for the file beside this one", scenarios.ScenarioFile)
-		}
-		return nil
-	}, func(r *Replay) string { return r.Named }},
 	{"implementation", "redis/getset", false, func(r *Replay, value string) error {
 		r.Implementation = value
 		_, err := r.Locks.Lookup(value)
@@ -151,35 +129,12 @@ var replayLines = []replayLine{
 		r.Oversleep, err = runner.ParseOversleep(value)
 		return err
 	}, func(r *Replay) string { return r.Oversleep.String() }},
-	{idleRounds, skipped, true, func(r *Replay, value string) error {
-		if r.SkippedRounds = value == skipped; !r.SkippedRounds {
-			return errors.New("want " + skipped)
-		}
-		return nil
-	}, func(r *Replay) string {
-		if r.SkippedRounds {
-			return skipped
-		}
-		return ""
-	}},
-	{replyTimeout, reached, true, func(r *Replay, value string) error {
-		r.ReplyTimedOut = value == reached
-		if !r.ReplyTimedOut {
-			return errors.New("want " + reached)
-		}
-		return nil
-	}, func(r *Replay) string {
-		if r.ReplyTimedOut {
-			return reached
-		}
-		return ""
-	}},
 	{flood, cutAtShare, true, func(r *Replay, value string) error {
 		r.CutShort = true
-		return readFlood(value, &r.Setup)
+		return checkFlood(value)
 	}, func(r *Replay) string {
 		if r.CutShort {
-			return floodOf(&r.Setup)
+			return cutAtShare
 		}
 		return ""
 	}},
@@ -240,6 +195,9 @@ func isProperty(p checker.Property) bool {
 // planIndent stands before each fault and each decision.
 const planIndent = "  "
 
+// scenarioMargin stands before each line of the scenario, so that none is taken for a line of the replay file.
+const scenarioMargin = "|"
+
 // String renders the replay file.
 func (r *Replay) String() string {
 	var b strings.Builder
@@ -259,52 +217,117 @@ func (r *Replay) String() string {
 	for _, decision := range r.Decisions {
 		b.WriteString(planIndent + decision.String() + "\n")
 	}
+	b.WriteString("scenario\n")
+	for line := range strings.Lines(textfile.Clean(string(textOf(r.Scenario)))) {
+		b.WriteString(strings.TrimRight(planIndent+scenarioMargin+" "+line, " \n") + "\n")
+	}
 	b.WriteString("end\n")
 	return b.String()
+}
+
+// textOf also serves a scenario that was made in Go, and so has no file.
+func textOf(s *scenarios.Scenario) []byte {
+	if s.Text == nil {
+		return s.YAML()
+	}
+	return s.Text
 }
 
 func (f Files) parseReplay(name, text string) (*Replay, error) {
 	p, r := newLines(name, text), &Replay{Setup: runner.Setup{Locks: f.Locks, Plan: faults.Plan{}, FixedPlan: true}}
 	version, is := strings.CutPrefix(upgrade.Format(p.statement()), replayFormat)
-	if !is {
-		return nil, p.fail("not a replay file: want %q as its first line", replayFormat+replayVersion)
-	}
-	if version != replayVersion {
-		return nil, p.fail("it has format %s and this program reads format %s: use the version of picklock that wrote it, "+
+	var old format2
+	var err error
+	switch {
+	case !is:
+		err = p.fail("not a replay file: want %q as its first line", replayFormat+replayVersion)
+	case version == replayVersion:
+		err = r.read(p, replayLines, "scenario", func() error { return r.scenario(p) })
+	case version == "2":
+		err = r.read(p, old.lines(), "end", func() error { return old.load(r, name) })
+	default:
+		err = p.fail("it has format %s and this program reads formats 2 and %s: use the version of picklock that wrote it, "+
 			"or hunt again", quoteShort(version), replayVersion)
 	}
+	if err != nil {
+		return nil, err
+	}
+	return r, nil
+}
+
+// read reads all but the first line. The plan ends with the line afterPlan.
+func (r *Replay) read(p *lines, header []replayLine, afterPlan string, readScenario func() error) error {
 	line := p.statement()
-	for _, expected := range replayLines {
+	for _, expected := range header {
 		key, value, _ := strings.Cut(line, " ")
 		switch {
 		case key != expected.key && (expected.optional || r.Holds && expected.key == "violated"):
 			continue
 		case key != expected.key || value == "" || !utf8.ValidString(value):
-			return nil, p.fail("%s: want %q", quoteShort(line), expected.key+" "+expected.example)
+			return p.fail("%s: want %q", quoteShort(line), expected.key+" "+expected.example)
 		}
-		if err := expected.read(r, value); err != nil {
-			return nil, p.fail("%s %q: %v", key, value, err)
+		err := expected.read(r, value)
+		if err != nil {
+			return p.fail("%s %q: %v", key, value, err)
 		}
 		line = p.statement()
 	}
 	if line != "plan" {
-		return nil, p.fail("%s: want \"plan\" or \"mechanism R1\"", quoteShort(line))
+		return p.fail("%s: want \"plan\" or \"mechanism R1\"", quoteShort(line))
 	}
-	if err := r.plan(p); err != nil {
-		return nil, err
+	err := r.plan(p, afterPlan)
+	if err != nil {
+		return err
 	}
-	if line := p.statement(); line != "" {
-		return nil, p.fail("%s: nothing may follow \"end\"", quoteShort(line))
+	err = readScenario()
+	if err != nil {
+		return err
 	}
-	return r, nil
+	line = p.statement()
+	if line != "" {
+		return p.fail("%s: nothing may follow \"end\"", quoteShort(line))
+	}
+	return nil
 }
 
-// plan reads the faults, the decisions and the end.
-func (r *Replay) plan(p *lines) error {
-	for line := p.statement(); line != "end"; line = p.statement() {
+const truncated = "the file is truncated: want \"end\" as its last line"
+
+// scenario reads the text of the scenario, and the end.
+func (r *Replay) scenario(p *lines) (err error) {
+	first := p.read
+	var text strings.Builder
+	for statement := p.statement(); statement != "end"; statement = p.statement() {
+		if statement == "" {
+			return p.fail(truncated)
+		}
+		line, hasMargin := strings.CutPrefix(strings.TrimSpace(p.lines[p.read-1]), scenarioMargin)
+		if !hasMargin {
+			return p.fail("%s: want %q before each line of the scenario", quoteShort(statement), scenarioMargin)
+		}
+		text.WriteString(strings.TrimPrefix(line, " ") + "\n")
+	}
+	r.Scenario, err = parseScenarioAfter(p.name, first, text.String())
+	return err
+}
+
+// parseScenarioAfter parses a scenario that follows some lines of a file, so that an error names a line of that file.
+func parseScenarioAfter(name string, lines int, text string) (*scenarios.Scenario, error) {
+	s, err := scenarios.Parse(name, []byte(strings.Repeat("\n", lines)+text))
+	if err != nil {
+		return nil, err
+	}
+	s.Text, s.Source = []byte(text), filepath.Join(filepath.Dir(name), scenarios.ScenarioFile)
+	return s, nil
+}
+
+// plan reads the faults and the decisions, up to a line.
+func (r *Replay) plan(p *lines, last string) error {
+	for line := p.statement(); line != last; line = p.statement() {
 		switch {
 		case line == "":
-			return p.fail("the file is truncated: want \"end\" as its last line")
+			return p.fail(truncated)
+		case line == "end":
+			return p.fail("want %q and its text before \"end\"", last)
 		case line == "decisions" && r.Decisions == nil:
 			r.Decisions = []strategy.Decision{}
 		case r.Decisions != nil:
@@ -333,64 +356,32 @@ type Played struct {
 	*runner.Outcome
 	// Same says that it was the very same run: its hash is that of the file.
 	Same bool
-	// Choice is the violation that the file tells of. Shows says that it is there, by the same mechanism if there is one.
+	// Choice is the violation that the file tells of, and Shows says that it is there.
 	Choice runner.Choice
 	Shows  bool
-}
-
-// load finds the scenario and makes sure that the plan fits it. folder is where the replay file lies.
-func (r *Replay) load(folder string) (runner.Setup, error) {
-	word := r.Named
-	if word == scenarios.ScenarioFile {
-		word = filepath.Join(folder, word)
-	}
-	setup := r.Setup
-	setup.Strategy = "" // the decisions say what it did
-	setup.AllIdleRounds = !r.SkippedRounds
-	setup.NoReplyTimeout, setup.WholeFlood = !r.ReplyTimedOut && !r.Holds, !r.CutShort
-	var err error
-	if setup.Scenario, err = scenarios.Load(word); err != nil {
-		return setup, err
-	}
-	return setup, runner.Check(setup)
+	// OtherPattern says that the violation no longer has the bug pattern that the file names.
+	OtherPattern bool
 }
 
 // Play runs it again, in the setup that ReadReplay made, or another one like that.
 func (r *Replay) Play(t *testing.T, setup runner.Setup) (*Played, error) {
-	outcome, err := r.finish(t, setup)
+	outcome, err := runner.Finish(t, setup)
 	if err != nil {
 		return nil, err
 	}
-	outcome = r.asRecordedWithoutReplyTimeout(t, setup, outcome)
-	played := &Played{Outcome: outcome, Same: outcome.Hash == r.Hash}
-	played.Choice, played.Shows = outcome.Find(r.Wanted)
-	if wanted := r.Wanted; !played.Shows && played.Same && !r.Holds && mayBeWithdrawn(r.Mechanism, setup) {
-		wanted.Mechanism = ""
-		played.Choice, played.Shows = outcome.Find(wanted)
-	}
-	return played, nil
+	return r.judge(outcome), nil
 }
 
-// finish runs a setup. A recorded plan has the source line of each stall that struck, so one with a number did
-// not. It can strike now if this release preempts the lock in more places. Then the run without it is the recorded
-// one, provided that its hash says so.
-func (r *Replay) finish(t *testing.T, setup runner.Setup) (*runner.Outcome, error) {
-	isNumbered := func(f faults.Fault) bool { return f.Kind == faults.Stall && f.Path == "" }
-	outcome, err := runner.Finish(t, setup)
-	if err != nil || outcome.Hash == r.Hash || !slices.ContainsFunc(setup.Plan, isNumbered) {
-		return outcome, err
+// judge looks for the file's violation. A bug pattern only explains it, and can be corrected. But a file that says
+// "holds" with a pattern rules out that pattern alone.
+func (r *Replay) judge(outcome *runner.Outcome) *Played {
+	played := &Played{Outcome: outcome, Same: outcome.Hash == r.Hash}
+	played.Choice, played.Shows = outcome.Find(r.Wanted)
+	if !played.Shows && !r.Holds && r.Mechanism != "" {
+		played.Choice, played.Shows = outcome.Find(runner.Wanted{Property: r.Property, Kind: r.Kind})
+		played.OtherPattern = played.Shows
 	}
-	const unreachedSite = 1_000_000 // the fault stays, since its trigger is an event of the run
-	setup.Plan = slices.Clone(setup.Plan)
-	for i, f := range setup.Plan {
-		if isNumbered(f) {
-			setup.Plan[i].Count = unreachedSite
-		}
-	}
-	if recorded, err := runner.Finish(t, setup); err == nil && recorded.Hash == r.Hash {
-		return recorded, nil
-	}
-	return outcome, nil
+	return played
 }
 
 // ReadReplay reads a replay file, or the one in a folder, and makes the setup of its run.
@@ -411,7 +402,11 @@ func (f Files) ReadReplay(name string) (r *Replay, setup runner.Setup, err error
 	if r, err = f.parseReplay(name, text); err != nil {
 		return nil, setup, err
 	}
-	if setup, err = r.load(filepath.Dir(name)); err != nil {
+	setup = r.Setup
+	setup.Strategy = "" // the decisions say what it did
+	setup.WholeFlood = !r.CutShort
+	err = runner.Check(setup)
+	if err != nil {
 		err = fmt.Errorf("%s: %w", name, err)
 	}
 	return r, setup, err
@@ -437,14 +432,10 @@ func Diverge(t *testing.T, setup runner.Setup, times int) (one, other *runner.Ou
 
 // ReplayOf is the replay of a run that broke a guarantee.
 func ReplayOf(setup runner.Setup, outcome *runner.Outcome, choice runner.Choice) *Replay {
-	r := &Replay{Named: setup.Scenario.Name, Setup: setup, Hash: outcome.Hash, Wanted: choice.Wanted()}
-	if setup.Scenario.Source != "" {
-		r.Named = scenarios.ScenarioFile
-	}
+	r := &Replay{Setup: setup, Hash: outcome.Hash, Wanted: choice.Wanted(), CutShort: outcome.CutShort != ""}
+	r.Scenario = setup.Concrete()
 	r.Transport, r.Build = cmp.Or(r.Transport, runner.Direct), buildOf(setup, outcome)
 	r.Strategy = strategy.ForSeed(r.Strategy, r.Seed)
 	r.Plan, r.FixedPlan, r.Decisions, r.Oversleep = outcome.Plan, true, outcome.Decisions, outcome.Oversleep
-	r.SkippedRounds = outcome.SkippedIdleRounds
-	r.ReplyTimedOut, r.CutShort = outcome.ReplyTimedOut, outcome.CutShort != ""
 	return r
 }

@@ -21,9 +21,9 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 )
 
-const replayText = `picklock replay 2
+const replayText = `picklock replay 3
+# A comment.
 program v0.1.0
-scenario dead-record
 implementation redis/getset
 transport direct
 strategy pct
@@ -38,26 +38,36 @@ plan
 decisions
   c1>redis SETNX #1 takes 1.5ms
   c2 wait #1 takes 163ms
+scenario
+  | name: mine
+  | # build plain
+  |
+  | clients: 2
+  | program:
+  |   others: [lock, unlock]
 end
 `
 
+// rewritten is replayText as picklock writes it.
+var rewritten = strings.Replace(replayText, "# A comment.\n", "", 1)
+
 func TestParseReplay(t *testing.T) {
-	r, err := ParseReplay("replay.txt", replayText)
+	r, err := builtIn.parseReplay("replay.txt", replayText)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := r.String(); got != replayText {
+	if got := r.String(); got != rewritten {
 		t.Errorf("it is written back as\n%s", got)
 	}
 	if r.Seed != 17 || r.Hash != 0x00c0ffee00c0ffee || r.Mechanism != "R1" || len(r.Plan) != 2 ||
-		r.Strategy != "pct" || r.Kind != "overlap" || len(r.Decisions) != 2 || r.Holds {
+		r.Strategy != "pct" || r.Kind != "overlap" || len(r.Decisions) != 2 || r.Holds || r.Scenario.Clients != 2 {
 		t.Errorf("it is read as %+v", r)
 	}
-	if blank, err := ParseReplay("replay.txt", replayText+"\n\r\n\n"); err != nil || blank.String() != replayText {
+	if blank, err := builtIn.parseReplay("replay.txt", replayText+"\n\r\n\n"); err != nil || blank.String() != rewritten {
 		t.Errorf("with blank lines at its end it is read as %v, %v", blank, err)
 	}
-	if windows, err := ParseReplay("replay.txt", strings.ReplaceAll(replayText, "\n", "\r\n")); err != nil ||
-		windows.String() != replayText {
+	if windows, err := builtIn.parseReplay("replay.txt", strings.ReplaceAll(replayText, "\n", "\r\n")); err != nil ||
+		windows.String() != rewritten {
 		t.Errorf("with the line ends of Windows it is read as %v, %v", windows, err)
 	}
 }
@@ -65,23 +75,23 @@ func TestParseReplay(t *testing.T) {
 func TestParseReplayErrors(t *testing.T) {
 	for _, test := range []struct{ name, old, new, want string }{
 		{
-			"empty", replayText, "", `1: not a replay file: want "picklock replay 2" as its first line`,
+			"empty", replayText, "", `1: not a replay file: want "picklock replay 3" as its first line`,
 		},
 		{
-			"other file", "picklock replay 2", "name: x",
-			`1: not a replay file: want "picklock replay 2" as its first line`,
+			"other file", "picklock replay 3", "name: x",
+			`1: not a replay file: want "picklock replay 3" as its first line`,
 		},
 		{
-			"newer", "replay 2\n", "replay 3\n",
-			`1: it has format "3" and this program reads format 2: use the version of picklock that wrote it, or hunt again`,
+			"newer", "replay 3\n", "replay 4\n",
+			`1: it has format "4" and this program reads formats 2 and 3: use the version of picklock that wrote it`,
 		},
 		{
-			"older", "replay 2\n", "replay 1\n",
-			`1: it has format "1" and this program reads format 2: use the version of picklock that wrote it, or hunt again`,
+			"older", "replay 3\n", "replay 1\n",
+			`1: it has format "1" and this program reads formats 2 and 3: use the version of picklock that wrote it`,
 		},
 		{
-			"missing line", "scenario dead-record\n", "",
-			`3: "implementation redis/getset": want "scenario dead-record"`,
+			"missing line", "program v0.1.0\n", "",
+			`3: "implementation redis/getset": want "program v0.1.0"`,
 		},
 		{
 			"wrong order", "seed 17\nhash 00c0ffee00c0ffee", "hash 00c0ffee00c0ffee\nseed 17",
@@ -89,10 +99,9 @@ func TestParseReplayErrors(t *testing.T) {
 		},
 		{"no value", "seed 17", "seed", `7: "seed": want "seed 17"`},
 		{"seed", "seed 17", "seed 5-1", `7: seed "5-1": want a number from 0 to 18446744073709551615`},
-		{
-			"scenario", "dead-record", "../x.yaml",
-			`3: scenario "../x.yaml": want the name of a scenario, or scenario.yaml for the file beside this one`,
-		},
+		{"scenario", "clients: 2", "clients: two", `22:10: clients "two"`},
+		{"margin", "| clients", "clients", `22: "clients: 2": want "|" before each line of the scenario`},
+		{"no scenario", "scenario\n", "end\n", `18: want "scenario" and its text before "end"`},
 		{
 			"implementation", "redis/getset", "redis/getsat",
 			`4: implementation "redis/getsat": no lock named "redis/getsat"; did you mean "redis/getset"?`,
@@ -117,15 +126,15 @@ func TestParseReplayErrors(t *testing.T) {
 			"decisions twice", "  c2 wait", "decisions\n  c2 wait",
 			`17: decision "decisions": want`,
 		},
-		{"cut off", "end\n", "", `18: the file is truncated: want "end" as its last line`},
-		{"more", "end\n", "end\nend\n", `19: "end": nothing may follow "end"`},
-		{"more after blank lines", "end\n", "end\n\n\nend\n", `21: "end": nothing may follow "end"`},
+		{"cut off", "end\n", "", `25: the file is truncated: want "end" as its last line`},
+		{"more", "end\n", "end\nend\n", `26: "end": nothing may follow "end"`},
+		{"more after blank lines", "end\n", "end\n\n\nend\n", `28: "end": nothing may follow "end"`},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			if !strings.Contains(replayText, test.old) {
 				t.Fatalf("the file does not hold %q", test.old)
 			}
-			_, err := ParseReplay("r.txt", strings.Replace(replayText, test.old, test.new, 1))
+			_, err := builtIn.parseReplay("r.txt", strings.Replace(replayText, test.old, test.new, 1))
 			if err == nil || !strings.HasPrefix(err.Error(), "r.txt:"+test.want) {
 				t.Errorf("the error is %v, want r.txt:%s", err, test.want)
 			}
@@ -134,7 +143,7 @@ func TestParseReplayErrors(t *testing.T) {
 			}
 		})
 	}
-	_, err := ParseReplay("r.txt", strings.Replace(replayText, "violated mutual-exclusion", "violated peace", 1))
+	_, err := builtIn.parseReplay("r.txt", strings.Replace(replayText, "violated mutual-exclusion", "violated peace", 1))
 	if err == nil || !strings.HasPrefix(err.Error(), `r.txt:9: violated "peace": want one of [mutual-exclusion`) {
 		t.Errorf("an unknown property: the error is %v", err)
 	}
@@ -158,13 +167,14 @@ func TestReplayRoundTrip(t *testing.T) {
 	for _, m := range mechanism.All() {
 		refs = append(refs, m.Ref)
 	}
+	library := scenarios.Library()
+	sameText := cmp.Comparer(func(a, b *scenarios.Scenario) bool { return string(a.Text) == string(b.Text) })
 	rapid.Check(t, func(t *rapid.T) {
 		r := &Replay{
-			SkippedRounds: rapid.Bool().Draw(t, "skipped rounds"),
-			ReplyTimedOut: rapid.Bool().Draw(t, "reply timeout"), CutShort: rapid.Bool().Draw(t, "cut short"),
-			Program: rapid.StringMatching(`[!-~]( ?[!-~]){0,10}`).Draw(t, "program"),
-			Named:   rapid.SampledFrom([]string{"dead-record", "x", scenarios.ScenarioFile}).Draw(t, "scenario"),
+			CutShort: rapid.Bool().Draw(t, "cut short"),
+			Program:  rapid.StringMatching(`[!-~]( ?[!-~]){0,10}`).Draw(t, "program"),
 			Setup: runner.Setup{
+				Scenario:       rapid.SampledFrom(library).Draw(t, "scenario"),
 				Implementation: rapid.SampledFrom([]string{"redis/getset", "redis/getset-repaired!loser-writes"}).Draw(t, "impl"),
 				Transport:      rapid.SampledFrom([]runner.Transport{runner.Direct, runner.Wire}).Draw(t, "transport"),
 				Seed:           rapid.Uint64().Draw(t, "seed"),
@@ -186,14 +196,14 @@ func TestReplayRoundTrip(t *testing.T) {
 				Takes: time.Duration(rapid.Int64Range(0, int64(time.Hour)).Draw(t, "takes")),
 			})
 		}
-		again, err := ParseReplay("replay.txt", r.String())
+		again, err := builtIn.parseReplay("replay.txt", r.String())
 		if err != nil {
 			t.Fatalf("%v\n%s", err, r)
 		}
 		if (again.Decisions == nil) != (r.Decisions == nil) {
 			t.Fatal("a run without a schedule is read as one with, or the other way round")
 		}
-		if diff := cmp.Diff(r, again, cmpopts.EquateEmpty(), cmp.Comparer(func(a, b faults.Fault) bool {
+		if diff := cmp.Diff(r, again, cmpopts.EquateEmpty(), sameText, cmp.Comparer(func(a, b faults.Fault) bool {
 			return a.String() == b.String()
 		})); diff != "" {
 			t.Fatalf("it is read back as another one (-want +got):\n%s", diff)
@@ -209,18 +219,19 @@ func FuzzParseReplay(f *testing.F) {
 	f.Add(replayText)
 	f.Add(strings.ReplaceAll(replayText, "\n", "\r\n"))
 	f.Add(strings.Replace(replayText, "mechanism R1\n", "", 1))
-	f.Add("picklock replay 2\nprogram")
+	f.Add("picklock replay 3\nprogram")
+	f.Add(format2Text)
 	f.Add(strings.Replace(strings.Replace(replayText, "strategy pct\n", "", 1), "violated", "holds", 1))
 	f.Add("")
 	f.Fuzz(func(t *testing.T, text string) {
-		r, err := ParseReplay("r.txt", text)
+		r, err := builtIn.parseReplay("r.txt", text)
 		if err != nil {
 			if message := err.Error(); strings.Contains(message, "\n") || !strings.HasPrefix(message, "r.txt:") {
 				t.Fatalf("the error is %q", message)
 			}
 			return
 		}
-		again, err := ParseReplay("r.txt", r.String())
+		again, err := builtIn.parseReplay("r.txt", r.String())
 		if err != nil || again.String() != r.String() {
 			t.Fatalf("it is read as\n%s\nand that as\n%v, %v", r, again, err)
 		}
@@ -248,7 +259,7 @@ func TestPlay(t *testing.T) {
 		replay.Program = "test"
 		file := filepath.Join(t.TempDir(), ReplayFile)
 		writeTestFile(t, file, replay.String())
-		read, again, err := ReadReplay(filepath.Dir(file))
+		read, again, err := builtIn.ReadReplay(filepath.Dir(file))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -266,52 +277,82 @@ func TestPlay(t *testing.T) {
 	}
 }
 
-// TestReplayFolder checks that a scenario from a file is taken from beside the replay file.
-func TestReplayFolder(t *testing.T) {
-	folder := t.TempDir()
-	text, err := scenarios.LibraryText("dead-record")
+// format2Text has all the lines that only format 2 has.
+const format2Text = `picklock replay 2
+program v0.1.0
+scenario dead-record
+implementation redis/getset
+transport direct
+oversleep after-2-anywhere-paced
+idle-rounds skipped
+reply-timeout reached
+flood cut-short
+seed 17
+hash 00c0ffee00c0ffee
+violated mutual-exclusion
+plan
+end
+`
+
+func TestFormat2GetsTheScenarioThatItNames(t *testing.T) {
+	dir := t.TempDir()
+	file := filepath.Join(dir, ReplayFile)
+	r, err := builtIn.parseReplay(file, format2Text)
+	if err != nil || r.Scenario.Name != "dead-record" || !r.CutShort || r.Oversleep.After != 2 || len(r.Caveats) != 1 {
+		t.Errorf("with a built-in scenario it is read as %+v, %v", r, err)
+	}
+	beside := strings.Replace(format2Text, "dead-record", scenarios.ScenarioFile, 1)
+	_, err = builtIn.parseReplay(file, beside)
+	if err == nil || !strings.Contains(err.Error(), scenarios.ScenarioFile) {
+		t.Errorf("without the file beside it the error is %v", err)
+	}
+	const mine = "{name: mine, clients: 1, program: {c1: [lock, unlock]}}"
+	writeTestFile(t, filepath.Join(dir, scenarios.ScenarioFile), mine)
+	r, err = builtIn.parseReplay(file, beside)
+	if err != nil || r.Scenario.Name != "mine" || len(r.Caveats) != 0 {
+		t.Errorf("with the file beside it, it is read as %+v, %v", r, err)
+	}
+	_, err = builtIn.parseReplay(file, strings.Replace(format2Text, "dead-record", "../x.yaml", 1))
+	if err == nil || !strings.Contains(err.Error(), "want the name of a scenario") {
+		t.Errorf("with a path the error is %v", err)
+	}
+}
+
+// The saved scenario has the name of a built-in one and another text, as after a correction of the latter.
+func TestReplayDoesNotDependOnTheBuiltInScenario(t *testing.T) {
+	s := *mustLoad(t, "dead-record")
+	s.Lease, s.Text = 2*s.Lease, nil
+	setup := runner.Setup{Scenario: &s, Implementation: "redis/getset", Seed: 1}
+	outcome, err := runner.Run(t, setup)
 	if err != nil {
 		t.Fatal(err)
 	}
-	mine := strings.Replace(string(text), "name: dead-record", "name: mine", 1)
-	writeTestFile(t, filepath.Join(folder, "mine.yaml"), mine)
-	s := mustLoad(t, filepath.Join(folder, "mine.yaml"))
-	setup := runner.Setup{Scenario: s, Implementation: "redis/getset", Seed: 1}
-	outcome, err := runner.Run(new(testing.T), setup)
+	replay := ReplayOf(setup, outcome, runner.Choice{Property: checker.MutualExclusion})
+	replay.Program = "test"
+	file := filepath.Join(t.TempDir(), ReplayFile)
+	writeTestFile(t, file, replay.String())
+	read, again, err := builtIn.ReadReplay(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	replay := ReplayOf(setup, outcome, runner.Choice{Property: checker.Linearizability})
-	if replay.Named != "scenario.yaml" {
-		t.Fatalf("the scenario is named %q", replay.Named)
-	}
-	if _, err := replay.load(folder); err == nil || !strings.Contains(err.Error(), "scenario.yaml") {
-		t.Errorf("without scenario.yaml the error is %v", err)
-	}
-	writeTestFile(t, filepath.Join(folder, "scenario.yaml"), string(s.Text))
-	again, err := replay.load(folder)
-	if err != nil {
-		t.Fatal(err)
-	}
-	played, err := replay.Play(new(testing.T), again)
-	if err != nil || !played.Same {
-		t.Errorf("the run from the folder is another one (%v)", err)
+	played, err := read.Play(t, again)
+	if err != nil || !played.Same || again.Scenario.Lease != s.Lease {
+		t.Errorf("the replay is another run, with a lease of %v (%v)", again.Scenario.Lease, err)
 	}
 }
 
 func TestReplayLoadErrors(t *testing.T) {
-	r, err := ParseReplay("r.txt", strings.Replace(replayText, "clock c2", "clock c9", 1))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := r.load(t.TempDir()); err == nil || !strings.Contains(err.Error(), `"c9"`) {
+	file := filepath.Join(t.TempDir(), ReplayFile)
+	writeTestFile(t, file, strings.Replace(replayText, "clock c2", "clock c9", 1))
+	_, _, err := builtIn.ReadReplay(file)
+	if err == nil || !strings.Contains(err.Error(), `"c9"`) {
 		t.Errorf("a plan for a machine that is not there: the error is %v", err)
 	}
 	empty := t.TempDir()
-	if _, _, err := ReadReplay(empty); err == nil || !strings.Contains(err.Error(), ReplayFile) {
+	if _, _, err := builtIn.ReadReplay(empty); err == nil || !strings.Contains(err.Error(), ReplayFile) {
 		t.Errorf("an empty folder: the error is %v", err)
 	}
-	if _, _, err := ReadReplay(filepath.Join(empty, "nothing")); err == nil {
+	if _, _, err := builtIn.ReadReplay(filepath.Join(empty, "nothing")); err == nil {
 		t.Error("a file that is not there is read")
 	}
 }

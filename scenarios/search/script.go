@@ -3,7 +3,6 @@ package search
 import (
 	"cmp"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,7 +12,6 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/visible"
-	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 )
@@ -48,8 +46,8 @@ type Script struct {
 	Expected string
 	// Build is as in Replay.
 	Build string
-	// SkippedRounds, ReplyTimedOut and CutShort are as in Replay.
-	SkippedRounds, ReplyTimedOut, CutShort bool
+	// CutShort is as in Replay.
+	CutShort bool
 }
 
 // scriptScenario is the command that begins a script.
@@ -79,14 +77,8 @@ func (s *Script) String() string {
 	if text := s.Oversleep.String(); text != "" {
 		b.WriteString(" oversleep=" + text)
 	}
-	if s.SkippedRounds {
-		b.WriteString(" " + idleRounds + "=" + skipped)
-	}
-	if s.ReplyTimedOut {
-		b.WriteString(" " + replyTimeout + "=" + reached)
-	}
 	if s.CutShort {
-		b.WriteString(" " + flood + "=" + floodOf(&s.Setup))
+		b.WriteString(" " + flood + "=" + cutAtShare)
 	}
 	b.WriteString("\n")
 	for _, decision := range s.Decisions {
@@ -99,10 +91,7 @@ func (s *Script) String() string {
 // ScriptOf is the script of a run.
 func ScriptOf(setup runner.Setup, outcome *runner.Outcome, prose []string) *Script {
 	setup.Transport, setup.Oversleep = cmp.Or(setup.Transport, runner.Direct), outcome.Oversleep
-	return &Script{
-		prose, setup, Events(outcome), buildOf(setup, outcome), outcome.SkippedIdleRounds, outcome.ReplyTimedOut,
-		outcome.CutShort != "",
-	}
+	return &Script{prose, setup, Events(outcome), buildOf(setup, outcome), outcome.CutShort != ""}
 }
 
 // Play runs the script and returns what comes of it, as Expected has it.
@@ -209,11 +198,10 @@ func (f Files) parseScript(name, text string) (*Script, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The lines keep their numbers when as many empty ones stand before them.
-	if s.Scenario, err = scenarios.Parse(name, []byte(strings.Repeat("\n", before)+source)); err != nil {
+	s.Scenario, err = parseScenarioAfter(name, before, source)
+	if err != nil {
 		return nil, err
 	}
-	s.Scenario.Text, s.Scenario.Source = []byte(source), filepath.Join(filepath.Dir(name), scenarios.ScenarioFile)
 	return s, s.run(p)
 }
 
@@ -228,8 +216,7 @@ func (s *Script) run(p *lines) error {
 			return p.fail("%v", err)
 		}
 	}
-	s.AllIdleRounds = !s.SkippedRounds
-	s.NoReplyTimeout, s.WholeFlood = !s.ReplyTimedOut, !s.CutShort
+	s.WholeFlood = !s.CutShort
 	if s.Implementation == "" {
 		return p.fail("want an implementation, such as impl=redis/getset")
 	}
@@ -274,24 +261,17 @@ func (s *Script) set(word string) (err error) {
 		if s.Oversleep, err = runner.ParseOversleep(value); err != nil {
 			return fmt.Errorf("oversleep %q: %w", value, err)
 		}
-	case idleRounds:
-		if s.SkippedRounds = value == skipped; !s.SkippedRounds {
-			return fmt.Errorf("%s %q: want %s", idleRounds, value, skipped)
-		}
-	case replyTimeout:
-		s.ReplyTimedOut = value == reached
-		if !s.ReplyTimedOut {
-			return fmt.Errorf("%s %q: want %s", replyTimeout, value, reached)
-		}
 	case flood:
 		s.CutShort = true
-		if err := readFlood(value, &s.Setup); err != nil {
+		if err := checkFlood(value); err != nil {
 			return fmt.Errorf("%s %q: %w", flood, value, err)
 		}
 	case "transport":
 		s.Transport, err = runner.ParseTransport(value)
 	default:
-		return fmt.Errorf("%q: want impl=NAME, seed=N or transport=wire", word)
+		if value == "" || retiredSettings[key] != value {
+			return fmt.Errorf("%q: want impl=NAME, seed=N or transport=wire", word)
+		}
 	}
 	return err
 }

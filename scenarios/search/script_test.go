@@ -83,7 +83,7 @@ func TestScriptsAreReadAlike(t *testing.T) {
 		if !IsScript(string(text)) {
 			t.Errorf("%s is taken for no script", file)
 		}
-		s, err := ReadScript(file)
+		s, err := builtIn.ReadScript(file)
 		if err != nil {
 			t.Error(err)
 			continue
@@ -98,7 +98,7 @@ func TestScriptsAreReadAlike(t *testing.T) {
 }
 
 func TestParseScript(t *testing.T) {
-	s, err := ParseScript("shrunk.txt", scriptText)
+	s, err := builtIn.parseScript("shrunk.txt", scriptText)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -109,12 +109,12 @@ func TestParseScript(t *testing.T) {
 	if got := s.String(); got != scriptText {
 		t.Errorf("it is written back as\n%s", got)
 	}
-	if windows, err := ParseScript("s", strings.ReplaceAll(scriptText, "\n", "\r\n")); err != nil ||
+	if windows, err := builtIn.parseScript("s", strings.ReplaceAll(scriptText, "\n", "\r\n")); err != nil ||
 		windows.String() != scriptText {
 		t.Errorf("with the line ends of Windows: %v", err)
 	}
 	ablation := strings.Replace(scriptText, "redis/getset", "(redis/getset-repaired!loser-writes)", 1)
-	ablated, err := ParseScript("s", ablation)
+	ablated, err := builtIn.parseScript("s", ablation)
 	if err != nil || ablated.Implementation != "redis/getset-repaired!loser-writes" ||
 		!strings.Contains(ablated.String(), "impl=(redis/getset-repaired!loser-writes) ") {
 		t.Errorf("with a safeguard off: %v", err)
@@ -137,7 +137,7 @@ func TestParseScriptErrors(t *testing.T) {
 		{"decision", "takes 163ms", "takes ages", `14: decision "c2 wait #1 takes ages"`},
 		{"backend", "redis/getset", "zk/fair", `12: zk/fair keeps its lock on zookeeper`},
 	} {
-		_, err := ParseScript("s.txt", strings.Replace(scriptText, test.old, test.new, 1))
+		_, err := builtIn.parseScript("s.txt", strings.Replace(scriptText, test.old, test.new, 1))
 		if err == nil || !strings.HasPrefix(err.Error(), "s.txt:"+test.want) || strings.Contains(err.Error(), "\n") {
 			t.Errorf("%s: the error is %v, want s.txt:%s", test.name, err, test.want)
 		}
@@ -153,14 +153,14 @@ func FuzzParseScript(f *testing.F) {
 	f.Add("scenario\nname: A\nprogram:\n  0: !0\n----") // the YAML library panics at it
 	f.Add("# x\nscenario\nname: a\nclients: 1\nprogram: {c1: [wait 1s]}\n----\nrun impl=redis/getset\n----\n")
 	f.Fuzz(func(t *testing.T, text string) {
-		s, err := ParseScript("s.txt", text)
+		s, err := builtIn.parseScript("s.txt", text)
 		if err != nil {
 			if message := err.Error(); strings.Contains(message, "\n") || !strings.HasPrefix(message, "s.txt:") {
 				t.Fatalf("the error is %q", message)
 			}
 			return
 		}
-		again, err := ParseScript("s.txt", s.String())
+		again, err := builtIn.parseScript("s.txt", s.String())
 		if err != nil || again.String() != s.String() {
 			t.Fatalf("it is read as\n%s\nand that as\n%v, %v", s, again, err)
 		}

@@ -102,7 +102,7 @@ func asFile(t *testing.T, name string, shrunk *Shrunk) {
 	replay.Program, replay.Decisions = "test", shrunk.Setup.Decisions
 	writeTestFile(t, folder+"/"+ReplayFile, replay.String())
 	writeTestFile(t, folder+"/"+scenarios.ScenarioFile, string(shrunk.Setup.Scenario.Text))
-	read, setup, err := ReadReplay(folder)
+	read, setup, err := builtIn.ReadReplay(folder)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -111,7 +111,7 @@ func asFile(t *testing.T, name string, shrunk *Shrunk) {
 		t.Errorf("%s: from its files it is another run, or does not show it: %v", name, err)
 	}
 	script := ScriptOf(shrunk.Setup, shrunk.Outcome, []string{name})
-	again, err := ParseScript(folder+"/"+ScriptFile, script.String())
+	again, err := builtIn.parseScript(folder+"/"+ScriptFile, script.String())
 	if err != nil {
 		t.Fatalf("%s: %v\n%s", name, err, script)
 	}

@@ -27,8 +27,6 @@ type conn struct {
 	closing bool // to be closed once out is sent
 	gone    bool
 
-	substitutes []substitute // see Hashed
-
 	db       int
 	resp3    bool
 	name     string

@@ -22,8 +22,8 @@ func replicaLosesKey(t *testing.T, skip bool, disturb func(*sim.World, *Group)) 
 		w.RunUntil(2*time.Hour, func() bool { return len(replica.server.dbs[0].Keys()) == 0 })
 		gone = w.Now()
 	})
-	if result.Err != nil || result.SkippedRounds != skip {
-		t.Fatalf("error %v; skipped rounds: %t, want %t", result.Err, result.SkippedRounds, skip)
+	if result.Err != nil {
+		t.Fatal(result.Err)
 	}
 	return gone, result.Events
 }

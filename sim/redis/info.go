@@ -1,7 +1,6 @@
 package redis
 
 import (
-	"bytes"
 	"cmp"
 	_ "embed"
 	"fmt"
@@ -90,7 +89,7 @@ func info(c *conn, args []string) {
 			c.server.unsupported(fmt.Sprintf("the section %.40q of INFO", name))
 		}
 	}
-	s, start := c.server, len(c.out)
+	s := c.server
 	values := s.infoValues()
 	// ioredis waits for as long as a plain INFO says that the server is loading, which would change released traces.
 	values["loading"] = either(s.under(Loading) && len(args) > 1, 1, 0)
@@ -100,9 +99,7 @@ func info(c *conn, args []string) {
 			sections = append(sections, s.formatInfo(section, values))
 		}
 	}
-	if c.writeBulk(strings.Join(sections, "\r\n")); !c.scripted {
-		c.hashAs(c.out[start:], s.releasedInfo())
-	}
+	c.writeBulk(strings.Join(sections, "\r\n"))
 }
 
 func (s *server) formatInfo(section infoSection, values map[string]any) string {
@@ -202,39 +199,4 @@ func (s *server) replicaInfo() string {
 		text += name + ":0\r\n"
 	}
 	return text
-}
-
-// releasedInfo is what every INFO answered up to release 4511a4a1. Clients send INFO when they connect, and a trace's
-// hash covers each reply. So the hash takes this text in place of the reply, and saved failures keep theirs.
-func (s *server) releasedInfo() string {
-	v := s.config.version
-	return fmt.Sprintf("# Server\r\nredis_version:%s\r\n%s%s_mode:%s\r\narch_bits:64\r\n\r\n"+
-		"# Clients\r\nconnected_clients:%d\r\nblocked_clients:%d\r\n\r\n"+
-		"# Replication\r\n%s\r\n# Cluster\r\ncluster_enabled:%d\r\n",
-		v.asRedis().number(), either(v.valkey, "server_name:valkey\r\nvalkey_version:"+v.number()+"\r\n", ""),
-		either(v.since(never, 800), "server", "redis"), s.mode(), len(s.conns), len(s.blocked), s.replicationInfo(),
-		either(s.shard == nil, 0, 1))
-}
-
-// substitute is a reply that has not been sent yet, and what the hash takes in its place.
-type substitute struct{ reply, hashed []byte }
-
-func (c *conn) hashAs(reply []byte, text string) {
-	hashed := fmt.Appendf(nil, "$%d\r\n%s\r\n", len(text), text)
-	c.substitutes = append(c.substitutes, substitute{slices.Clone(reply), hashed})
-}
-
-// Hashed is what a trace's hash takes for a segment that is being sent, or nil if that is the segment itself.
-func (c *conn) Hashed(segment []byte) (hashed []byte) {
-	for ; len(c.substitutes) > 0; c.substitutes = c.substitutes[1:] {
-		before, after, found := bytes.Cut(segment, c.substitutes[0].reply)
-		if !found {
-			break
-		}
-		hashed, segment = append(append(hashed, before...), c.substitutes[0].hashed...), after
-	}
-	if hashed == nil {
-		return nil
-	}
-	return append(hashed, segment...)
 }

@@ -1,7 +1,6 @@
 package redis
 
 import (
-	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -74,27 +73,4 @@ func TestInfoFollowsTheServer(t *testing.T) {
 	b.server.pressure.conditions[Loading]++
 	check("INFO persistence", "Persistence.loading", "1")
 	check("INFO", "Persistence.loading", "0")
-}
-
-// The hash is that of release 4511a4a1, whose INFO had eight fields.
-func TestInfoKeepsReleasedHashes(t *testing.T) {
-	result := sim.Run(t, sim.Config{Seed: 1, RuntimeTimers: true, Trace: sim.HashOnly}, func(w *sim.World) {
-		m := NewMachine(w, Options{Name: "redis"})
-		defer m.Release()
-		client(w, "c1", func(p *sim.Process) {
-			r, ctx := p.NewDirectClient(sim.DirectConfig{Address: "redis"}), p.Context()
-			_, _ = r.Do(ctx, "INFO")
-			_, _ = r.Do(ctx, "INFO", "replication")
-		})
-		client(w, "c2", func(p *sim.Process) {
-			conn, _ := p.Dial(p.Context(), "tcp", "redis:6379")
-			for line := range strings.SplitSeq("INFO|BLPOP q 1|INFO server|PING|INFO all|MULTI|INFO|INFO|EXEC", "|") {
-				_, _ = conn.Write(encode(strings.Fields(line)))
-			}
-		})
-		w.RunUntil(time.Minute, nil)
-	})
-	if got := fmt.Sprintf("%016x", result.Hash); got != "5995b9ccb0997ff0" || result.Err != nil {
-		t.Errorf("got the hash %s and the error %v", got, result.Err)
-	}
 }

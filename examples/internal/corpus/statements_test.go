@@ -94,7 +94,7 @@ func TestPollersAreAffordable(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		setup.Oversleep, setup.Rerun = runner.Oversleep{After: 2, Anywhere: true}, runner.RerunIfCheap
+		setup.Oversleep, setup.Rerun = runner.Oversleep{After: 2}, runner.RerunIfCheap
 		late, err := play(l, setup, sim.HashOnly)
 		if err != nil {
 			t.Fatal(err)

@@ -13,6 +13,12 @@ func Format(name string) string {
 	return name
 }
 
+// Oversleep removes two suffixes from a saved run's value, such as "after-2-anywhere-paced". They switched on what
+// every run that oversleeps now does.
+func Oversleep(value string) string {
+	return strings.NewReplacer("-anywhere", "", "-paced", "").Replace(value)
+}
+
 // RetiredProperty reports whether name was a property of lockstep that no scenario could violate. Scenarios and replay
 // files may still name it.
 func RetiredProperty(name string) bool {

@@ -26,9 +26,8 @@ type Enabler interface{ EnableReplyTimeout() }
 // Conn fails the first read of a frame that comes too long after the latest reply. It allows one reader at a time.
 type Conn struct {
 	net.Conn
-	Now       func() time.Time
-	Timeout   func() time.Duration // of the session; with 0 no read fails
-	OnOverdue func()               // may be nil
+	Now     func() time.Time
+	Timeout func() time.Duration // of the session; with 0 no read fails
 
 	head    []byte // of the current frame, as far as it was read: its length and its xid
 	unread  int    // bytes after a complete head
@@ -39,9 +38,6 @@ type Conn struct {
 func (c *Conn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
 	if n > 0 && c.masked && c.isOverdue() {
-		if c.OnOverdue != nil {
-			c.OnOverdue()
-		}
 		_ = c.Close()
 		return 0, ErrOverdue
 	}

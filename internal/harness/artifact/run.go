@@ -45,7 +45,7 @@ func Of(setup runner.Setup, outcome *runner.Outcome, choice runner.Choice) repor
 		Trace: outcome.Trace.WriteJSONL, Replay: replay.String(), Hash: outcome.Hash, Evidence: outcome.Evidence,
 	}
 	if setup.Scenario.Source != "" {
-		run.Scenario = setup.Concrete().Text
+		run.Scenario = replay.Scenario.Text
 	}
 	if lines := outputLines(outcome.Output); len(lines) > 0 {
 		run.Output = strings.Join(lines, "\n") + "\n"
@@ -84,7 +84,7 @@ func defectName(outcome *runner.Outcome, choice runner.Choice) string {
 func Shrunk(shrunk *search.Shrunk) reports.Run {
 	run := Of(shrunk.Setup, shrunk.Outcome, shrunk.Choice)
 	replay := search.ReplayOf(shrunk.Setup, shrunk.Outcome, shrunk.Choice)
-	replay.Program, replay.Decisions = Version(), shrunk.Setup.Decisions
+	replay.Program, replay.Scenario, replay.Decisions = Version(), shrunk.Setup.Scenario, shrunk.Setup.Decisions
 	run.Replay, run.Scenario = replay.String(), shrunk.Setup.Scenario.Text
 	again := "Run it again with: picklock replay " + search.ScriptFile
 	if entry, err := shrunk.Setup.Locks.Lookup(shrunk.Setup.Implementation); err == nil && entry.Library {

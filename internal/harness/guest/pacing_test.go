@@ -26,7 +26,7 @@ func startInstantRefusal(t *testing.T) subject {
 
 func TestPausesAfterInstantRefusalsGrow(t *testing.T) {
 	setup := afterCrash(t, startInstantRefusal(t), "job", "2m")
-	paced := runner.Oversleep{After: 2, Paced: true}
+	paced := runner.Oversleep{After: 2}
 	for _, c := range []struct {
 		oversleep  runner.Oversleep
 		mostEvents int
@@ -42,7 +42,7 @@ func TestPausesAfterInstantRefusalsGrow(t *testing.T) {
 			t.Errorf("%v does not repeat the run of %v", o.Oversleep, c.oversleep)
 		}
 	}
-	setup.Oversleep = runner.Oversleep{After: 2} // as in a saved run of 3066aaff
+	setup.Oversleep = runner.Oversleep{}
 	if o, _ := takeover(t, setup); len(o.Timeline.Events) < 3000 {
 		t.Errorf("a run that is not paced has only %d events", len(o.Timeline.Events))
 	}
