@@ -115,11 +115,6 @@ var ofRecords = []Property{
 	GrantExclusivity, NotEarly, UseInLease, TruthfulRefusal, PhantomEffect, Clobber, Orphan, SessionExpiry,
 }
 
-// ClientProperties lists those that can be judged by what clients are told, and by what they do with it.
-func ClientProperties() []Property {
-	return slices.DeleteFunc(Properties(), func(p Property) bool { return slices.Contains(ofRecords, p) })
-}
-
 // Members lists the properties that a name stands for: those of a group, or the one property itself. A name that means
 // nothing has none.
 func (p Property) Members() []Property {

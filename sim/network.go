@@ -123,9 +123,6 @@ const (
 // when the message is held back by a pause.
 type Tap func(point Point, m *Message)
 
-// OnReply has a function told, on the engine's goroutine, of each reply that reaches the open connection of a client.
-func (w *World) OnReply(arrived func(m *Message)) { w.onReply = arrived }
-
 // Link is one direction of the network between two machines.
 type Link struct {
 	from, to *Node
@@ -560,9 +557,6 @@ func (w *World) deliver(e event) {
 		}
 	}
 	w.trace.current = w.traceMessage(KindDeliver, m, m.cause)
-	if w.onReply != nil && m.Reply && m.Number > 0 {
-		w.onReply(m)
-	}
 	w.tell(FateDelivered, m)
 	to.accept(m)
 }

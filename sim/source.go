@@ -13,13 +13,6 @@ type Origin struct {
 	Foreign bool            // the stack was given to SentFrom
 }
 
-// WantsSource reports whether the run of the calling goroutine records where requests are sent from. Runs with a Full
-// trace do.
-func WantsSource() bool {
-	p := caller()
-	return p != nil && p.node.world.config.Trace == Full
-}
-
 // SentFrom attributes what the calling goroutine sends, until end is called, to a stack in place of its own. It is for
 // code that relays the requests of a program in another language.
 func SentFrom(stack []runtime.Frame) (end func()) {

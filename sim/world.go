@@ -101,7 +101,6 @@ type World struct {
 
 	unreachable []string // see Result; guarded by mutex
 
-	onReply       func(*Message)
 	witness       Witness
 	failedWrites  sync.Map // see FailedWrite
 	deadWrites    sync.Map // see DeadWrites

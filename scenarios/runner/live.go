@@ -33,12 +33,8 @@ type Recording struct {
 }
 
 // RecordRedis makes a server as servers.NewRedis does and records a lock, the key that is there while it is taken.
-func RecordRedis(lock string, clients []string, struck servers.Struck) (*servers.Server, *Recording, error) {
-	return RecordRedisWith(lock, clients, redis.Options{}, struck)
-}
-
-// RecordRedisWith is RecordRedis for a server with these options. It replaces OnCommand and OnAccept.
-func RecordRedisWith(
+// It replaces the options OnCommand and OnAccept.
+func RecordRedis(
 	lock string, clients []string, options redis.Options, struck servers.Struck,
 ) (*servers.Server, *Recording, error) {
 	r := newRecording(lock)

@@ -13,6 +13,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/faults/servers"
+	"github.com/picklock-dev/picklock/sim/redis"
 	"github.com/picklock-dev/picklock/sim/zookeeper"
 )
 
@@ -106,7 +107,7 @@ func TestRecordRedis(t *testing.T) {
 		{"its end is its value", unknown, unknown, "c1 SETNX job 170; c2 SETNX job 180; c2 GETSET job 180"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			s, r, err := RecordRedis("job", liveClients, untold)
+			s, r, err := RecordRedis("job", liveClients, redis.Options{}, untold)
 			if err != nil {
 				t.Fatal(err)
 			}

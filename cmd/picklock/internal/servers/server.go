@@ -68,7 +68,7 @@ error, and exits when the input ends.`,
 				server, err := servers.NewRedis(f.clients, options, tellFault(cmd))
 				return f.serve(cmd, server, nil, err)
 			}
-			server, recording, err := runner.RecordRedisWith(f.lock, f.clients, options, tellFault(cmd))
+			server, recording, err := runner.RecordRedis(f.lock, f.clients, options, tellFault(cmd))
 			return f.serve(cmd, server, recording, err)
 		},
 	}
