@@ -55,7 +55,7 @@ var jitter = sim.Range{Min: 500 * time.Microsecond, Max: 2 * time.Millisecond}
 // allConditions are those that a scenario can name. Their settings are made in this order.
 var allConditions = slices.Concat(conditions, extremeConditions, []condition{replicaPartition, counterEnd})
 
-// conditions are those that crossed and generated cases draw. A new row changes the cases of released seeds.
+// conditions are those that crossed and generated cases draw. A new row changes the cases of existing seeds.
 var conditions = []condition{
 	{
 		// A lock is never asked for less than the lease that it declares, since its own timeouts may be sized for that.

@@ -1,7 +1,7 @@
 // Package plan is the first stage of a run: it turns a scenario and a seed into a concrete case. It runs no simulation.
 //
 // Faults are drawn in three ways, each from random streams of its own: from the scenario's templates, from its swarm,
-// and from the fault-by-role table. The names of the streams are part of every released seed.
+// and from the fault-by-role table. The names of the streams are part of every seed.
 //
 // Before that, Concrete gives a seed its conditions, and the workload of a scenario that has none of its own.
 package plan

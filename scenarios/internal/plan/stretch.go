@@ -25,7 +25,7 @@ type stretch struct {
 	last bool
 }
 
-// stretches is the table of the extreme cases. Any change to it changes the cases of released seeds.
+// stretches is the table of the extreme cases. Any change to it changes the cases of existing seeds.
 var stretches = []stretch{
 	{condition: farClocks, seeds: 4, workloads: []string{"full-lease-faults", "renewal-faults"}},
 	{condition: longOutage, seeds: 3, workloads: []string{"full-lease-faults"}, last: true},

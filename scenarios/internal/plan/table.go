@@ -22,7 +22,7 @@ type row struct {
 }
 
 // table has the rows of the fault-by-role table, the most productive first, for runs with few seeds. Seeds take its
-// cells by number, so a new row changes the faults of released seeds.
+// cells by number, so a new row changes the faults of existing seeds.
 var table = []row{
 	{"lose reply of c1>server", before, retried},
 	{"delay request of c1>server by 1..1.6 leases", before, other},
