@@ -7,7 +7,7 @@ import (
 	"github.com/picklock-dev/picklock/faults"
 )
 
-// The values of Scenario.Timing. Each includes the lower ones. A saved run without the key has 0, and keeps its hash.
+// The values of Scenario.Timing. Each includes the lower ones. A scenario without the key has 0.
 // runner/rules.go has their effects.
 const (
 	// LossTiming is the least that a new run gives a scenario file with packet loss.
@@ -20,7 +20,7 @@ const (
 )
 
 // ForNewRun returns the scenario with at least LossTiming if it drops packets. Its Text then says so, since that is
-// what a saved run keeps. A built-in scenario stays as it is, because saved runs only name it.
+// what a saved run keeps. A built-in scenario stays as it is.
 func (s *Scenario) ForNewRun() *Scenario {
 	if s.Timing >= LossTiming || s.Source == "" || !s.DropsPackets() {
 		return s

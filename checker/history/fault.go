@@ -19,7 +19,7 @@ type Fault struct {
 	To   string `json:"to,omitzero"`
 	// Silent says that peers got no connection reset.
 	Silent bool `json:"silent,omitzero"`
-	// Kept says of a failover whether the new primary was given every write. Earlier releases did not record it.
+	// Kept says of a failover whether the new primary was given every write.
 	Kept *bool `json:"kept,omitzero"`
 }
 

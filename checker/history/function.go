@@ -77,8 +77,8 @@ func (h *Header) ofFunction(e *Event) bool {
 	return h.Function() != "" && (e.F == Return || e.F == Duty || e.F == Stop || e.F == Access || e.F == Asserted)
 }
 
-// WithCallIDs returns the history with the CallID of each event. Earlier releases did not record it; their histories
-// are copied.
+// WithCallIDs returns the history with the CallID of each event. A recorder may leave it out, and its history is
+// then copied.
 func (h *History) WithCallIDs() *History {
 	if h.Header.Function() == "" || slices.ContainsFunc(h.Events, func(e Event) bool { return e.CallID != 0 }) {
 		return h

@@ -149,6 +149,7 @@ func Decode(r io.Reader) (History, error) {
 	if at, err := h.firstFault(); err != nil {
 		return History{}, fmt.Errorf("history: line %d: %w", lines[at], err)
 	}
+	h.typeFailovers()
 	return *h.WithCallIDs(), nil
 }
 

@@ -1,20 +1,15 @@
 package mechanism
 
-import (
-	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/upgrade"
-)
+import "github.com/picklock-dev/picklock/checker/history"
 
 // readFailover reports whether an event is an injected failover, whether that lost nothing, and whether the old primary
 // kept serving those who were connected.
 func readFailover(e *history.Event) (is, kept, goesOn bool) {
-	switch f := e.Fault; {
-	case e.F != history.FaultApplied, f != nil && f.Kind != history.FaultFailOver:
+	f := e.Fault
+	if e.F != history.FaultApplied || f == nil || f.Kind != history.FaultFailOver {
 		return false, false, false
-	case f != nil && f.Kept != nil:
-		return true, *f.Kept, f.For > 0
 	}
-	return upgrade.Failover(e.Command)
+	return true, f.Kept != nil && *f.Kept, f.For > 0
 }
 
 func goesOn(failover *history.Event) bool {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/upgrade"
 )
 
 // TestScripts explains histories written by hand. A script has one event a line, its indices count from 1:
@@ -114,6 +115,10 @@ func (s *script) line(line string) error {
 		e.Process, e.F = history.ProcessFault, words[1]
 	case "fault":
 		e.Process, e.F, e.Node, e.Command = history.ProcessFault, history.FaultApplied, words[2], strings.Join(words[3:], " ")
+		is, kept, goesOn := upgrade.Failover(e.Command)
+		if is {
+			e.Fault = &history.Fault{Kind: history.FaultFailOver, Kept: &kept, For: goesOn}
+		}
 	case "changes":
 		e.Process, e.F, e.Command, e.Node = history.ProcessServer, history.Request, words[2], words[3]
 		e.Value = strings.Join(words[5:], " ")

@@ -238,6 +238,9 @@ func openSweep(t *testing.T, file string) {
 	check(t, err)
 	stored := fromJSON(t, read(t, file)).(map[string]any)["cells"].([]any)
 	again := fromJSON(t, written(t, totals.Save)).(map[string]any)["cells"].([]any)
+	for _, cell := range stored {
+		forgetFormat1Keys(cell.(map[string]any))
+	}
 	expectKept(t, "cells", stored, again)
 	for _, kind := range chart.SweepKinds() {
 		table, err := os.ReadFile(filepath.Join(filepath.Dir(file), kind+".csv"))
@@ -248,6 +251,17 @@ func openSweep(t *testing.T, file string) {
 		figure, err := totals.Draw(kind)
 		check(t, err)
 		expectKept(t, kind, plottedValues(t, string(table)), plottedValues(t, written(t, figure.WriteCSV)))
+	}
+}
+
+// forgetFormat1Keys removes the keys that only say how a cell was measured. The reader makes caveats of their absence.
+func forgetFormat1Keys(cell map[string]any) {
+	for _, key := range []string{"view", "spans_waits", "counts_whole_span", "splits_unknown"} {
+		delete(cell, key)
+	}
+	groups, _ := cell["mixed"].(map[string]any)
+	for _, group := range groups {
+		forgetFormat1Keys(group.(map[string]any))
 	}
 }
 

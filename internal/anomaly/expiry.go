@@ -176,8 +176,7 @@ func (s *serverEvents) leaseExpiryBy(
 	return x
 }
 
-// lacksReadings reports whether a fault has changed the clock of a server, and the history does not say how. Releases
-// up to 006e92f2 took no readings.
+// lacksReadings reports whether a fault has changed the clock of a server, and the history does not say how.
 func (r *Report) lacksReadings() bool {
 	isClient := func(machine string) bool {
 		return slices.ContainsFunc(r.calls.clients, func(c *client) bool { return c.call != nil && c.call.Node == machine })

@@ -150,11 +150,6 @@ func (a variedAxis) axis(values []int64) (covering axis, half float64) {
 	return axis{label: a.label(), low: low - half, high: high + half, ticks: ticks}, half
 }
 
-// ThresholdPlot draws the values that a bisection tried, in ascending order, by their result.
-func ThresholdPlot(subject string, x PhaseAxis, probes []Probe) (*Figure, error) {
-	return (&Threshold{Subject: subject, X: x, Probes: probes}).Figure()
-}
-
 // Threshold is the data of a bisection.
 type Threshold struct {
 	Subject    string // property, lock and scenario

@@ -41,7 +41,7 @@ func TestSavedSweepDrawsTheSame(t *testing.T) {
 	if err := totals.Save(&saved); err != nil {
 		t.Fatal(err)
 	}
-	sample.Golden(t, "sweep-format-1.json", saved.Bytes())
+	sample.Golden(t, "sweep-format-2.json", saved.Bytes())
 	read, err := ReadSweep(saved.Bytes())
 	if err != nil {
 		t.Fatal(err)

@@ -70,7 +70,7 @@ func TestWritePlots(t *testing.T) {
 // TestWriteFigure checks that a figure replaces an older one and leaves nothing else behind.
 func TestWriteFigure(t *testing.T) {
 	long.ForChange(t)
-	figure, err := DrawSweep("jain", sweepOf(t))
+	figure, err := totalsOf(sweepOf(t)).Draw("jain")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -236,7 +236,7 @@ func TestHostileNames(t *testing.T) {
 			sweep[i].Scenario, sweep[i].Knobs = name, name
 		}
 		for _, kind := range mutexKinds() {
-			f, err := DrawSweep(kind, sweep)
+			f, err := totalsOf(sweep).Draw(kind)
 			if err != nil {
 				t.Fatal(err)
 			}

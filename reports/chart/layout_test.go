@@ -55,7 +55,8 @@ func everyFigure(t *testing.T) map[string]*Figure {
 		}
 	}
 	skew := PhaseAxis{Name: "skew c2", Duration: true}
-	add("threshold")(ThresholdPlot("", skew, []Probe{{Value: 1e8, Seeds: 9}, {Value: 1e9, Seeds: 2, Broke: true}}))
+	probes := []Probe{{Value: 1e8, Seeds: 9}, {Value: 1e9, Seeds: 2, Broke: true}}
+	add("threshold")((&Threshold{X: skew, Probes: probes}).Figure())
 	add("phase")(PhasePlot(&Phase{
 		X: skew, Y: PhaseAxis{Name: "lease", Duration: true}, Predicted: &PhaseBound{Factor: 1, Formula: "skew c2 = lease"},
 		Cells: []PhaseCell{{0, 1e9, 9, 0, 0}, {1e9, 1e9, 9, 4, 2}, {0, 2e9, 9, 0, 9}, {1e9, 2e9, 9, 9, 0}},

@@ -3,10 +3,8 @@ package chart
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
@@ -30,47 +28,11 @@ func (f *Figure) WithRemark(sentence string) *Figure {
 	return &remarked
 }
 
-// The values of sweepCell.View. Up to 3066aaff it is empty, and every sweep had the view of a gate.
-const (
-	unexcusedView = "unexcused"
-	gateView      = "gate"
-)
-
-func viewOf(r *measure.SweepRun) string {
-	if r.GateView {
-		return gateView
-	}
-	return unexcusedView
-}
-
 func (t *SweepTotals) leniencyWarning() string {
-	switch {
-	case t.some(func(c *sweepCell) bool { return c.View == gateView }):
+	if t.some(func(c *sweepCell) bool { return c.GateView }) {
 		return GateViewWarning
-	case t.some(func(c *sweepCell) bool { return c.View == "" && c.ran() && !c.Real && c.couldLoseALease() }):
-		return "An earlier release excused overlaps and stopped holders at their lease, so this sweep may lack overlaps " +
-			"and its rates may be too high; run it again."
 	}
 	return ""
-}
-
-// couldLoseALease is false if the cell is known to have had no fault, and work of less than half a lease.
-func (c *sweepCell) couldLoseALease() bool {
-	recordsFaults := c.SpansWaits
-	if c.Workload == nil || len(c.faults()) > 0 || !c.Steady && !recordsFaults {
-		return true
-	}
-	longest := func(span string) float64 {
-		ends := strings.Split(span, "..")
-		return numberOf(ends[len(ends)-1])
-	}
-	lease, latency := c.timing()
-	const messages = 10 // of an acquire and some writes
-	hold := float64(messages * longest(latency))
-	for _, work := range c.Workload.Work {
-		hold += longest(work)
-	}
-	return 2*hold >= numberOf(lease)
 }
 
 // stoppedHoldersWarning is for runs of a gate, whose holds can be shorter than their work.

@@ -92,10 +92,8 @@ func TestLenientSweepsWarn(t *testing.T) {
 		"old with long work": {change: func(r *measure.SweepRun) { r.Workload.Work[0] = "1ms..1s" }, old: true, warns: true},
 	} {
 		totals := rareOverlaps(c.change)
-		for _, cell := range totals.cells {
-			if c.old {
-				cell.View = ""
-			}
+		if c.old {
+			totals = asFormat1(t, totals, `"spans_waits":true`)
 		}
 		if warning := drawnKind(t, violatedKind, reread(t, totals)).warning; (warning != "") != c.warns {
 			t.Errorf("%s: the warning is %q", name, warning)

@@ -232,7 +232,7 @@ func (k *sweepKind) valueText(value float64) string {
 	return threeDigits(value)
 }
 
-// SweepKinds names the kinds of plots that [DrawSweep] can draw.
+// SweepKinds names the kinds of plots that [SweepTotals.Draw] can draw.
 func SweepKinds() []string {
 	var names []string
 	for i := range sweepKinds {
@@ -243,13 +243,8 @@ func SweepKinds() []string {
 
 func kindNamed(name string) *sweepKind { return &sweepKinds[slices.Index(SweepKinds(), name)] }
 
-// DrawSweep draws one kind of plot of a sweep: a line for each lock against the quantity that was varied, over all
-// seeds. An error says in one line why these runs do not support it.
-func DrawSweep(kind string, runs []measure.SweepRun) (*Figure, error) {
-	return totalsOf(runs).Draw(kind)
-}
-
-// Draw is DrawSweep for the runs that were added.
+// Draw draws one kind of plot of a sweep: a line for each lock against the quantity that was varied, over all seeds.
+// An error says in one line why these runs do not support it.
 func (t *SweepTotals) Draw(kind string) (*Figure, error) {
 	i := slices.Index(SweepKinds(), kind)
 	if i < 0 {
@@ -292,9 +287,9 @@ func (t *SweepTotals) fitFor(k *sweepKind) (*SweepTotals, error) {
 		return nil, errors.New(k.subjects.refusal(measured.cells[0].Loop))
 	}
 	hasValue := measured.some(func(c *sweepCell) bool { return c.Figures[k.name].N > 0 })
-	switch {
-	case k.name == meanWaitKind && !measured.some(func(c *sweepCell) bool { return c.CountsWholeSpan }):
-		return nil, errors.New("an earlier release saved this sweep without it")
+	switch whyMissing := measured.whyMissing(k.name); {
+	case whyMissing != "":
+		return nil, errors.New(whyMissing)
 	case k.none != "" && !hasValue:
 		return nil, errors.New(k.none)
 	case !k.heaviest:
@@ -328,11 +323,6 @@ type sweepLine struct {
 	ran         bool
 	cells, real []*sweepCell
 	look        draw.LineStyle
-}
-
-// OneLock reports whether all runs are of one lock. Then a line stands for a value of the further quantities.
-func OneLock(runs []measure.SweepRun) bool {
-	return !slices.ContainsFunc(runs, func(r measure.SweepRun) bool { return r.Name() != runs[0].Name() })
 }
 
 func newSweep(t *SweepTotals, k *sweepKind) (*sweep, error) {
@@ -415,7 +405,7 @@ func (s *sweep) finish(f *Figure, k *sweepKind) {
 	}
 	f.tell(s.tally)
 	f.warning = sentences(s.missingRuns(), s.missedFaults(), ofShares, s.starvation(checkOf(k.name)),
-		s.shortWindows(checkOf(k.name)), s.partialCounts(k), s.leniencyWarning(), s.packetLossWarning(), f.warning)
+		s.shortWindows(checkOf(k.name)), s.caveats(k.name), s.leniencyWarning(), s.packetLossWarning(), f.warning)
 	f.flaws = s.flawWarning(k)
 }
 

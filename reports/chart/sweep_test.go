@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"encoding/csv"
 	"errors"
-	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -50,17 +48,17 @@ func TestSweepPlots(t *testing.T) {
 	for _, kind := range mutexKinds() {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			sameTwice(t, "sweep-"+kind, func() (*Figure, error) { return DrawSweep(kind, runs) })
+			sameTwice(t, "sweep-"+kind, func() (*Figure, error) { return totalsOf(runs).Draw(kind) })
 		})
 	}
-	f, err := DrawSweep("throughput", runs)
+	f, err := totalsOf(runs).Draw("throughput")
 	want := "Seeds 1-2, 12 runs, 1 unfinished and excluded, 1 with a violation of any property; configuration "
 	if err != nil || !strings.Contains(f.caption, want) {
 		t.Errorf("the caption does not say %q: %v", want, err)
 	}
 	// The order in which runs come must not matter within a lock.
 	slices.Reverse(runs[:6])
-	again, err := DrawSweep("throughput", runs)
+	again, err := totalsOf(runs).Draw("throughput")
 	if err != nil || !slices.EqualFunc(f.rows, again.rows, slices.Equal) {
 		t.Errorf("in another order the data are others: %v", err)
 	}
@@ -72,7 +70,7 @@ func TestSweepRefuses(t *testing.T) {
 	}}
 	for _, kind := range append(SweepKinds(), "pie") {
 		for _, runs := range [][]measure.SweepRun{nil, failed} {
-			if _, err := DrawSweep(kind, runs); err == nil || strings.Contains(err.Error(), "\n") {
+			if _, err := totalsOf(runs).Draw(kind); err == nil || strings.Contains(err.Error(), "\n") {
 				t.Errorf("%s: %v", kind, err)
 			}
 		}
@@ -81,34 +79,25 @@ func TestSweepRefuses(t *testing.T) {
 
 func TestSweepTable(t *testing.T) {
 	runs := sweepOf(t)
-	dir := filepath.Join(t.TempDir(), "a")
-	for range 2 {
-		if err := WriteSweepTable(dir, "sweep.csv", runs); err != nil {
+	var text bytes.Buffer
+	totals := SweepTotals{Table: &text}
+	for _, run := range runs {
+		err := totals.Add(run)
+		if err != nil {
 			t.Fatal(err)
 		}
-		if got := listing(t, dir); !slices.Equal(got, []string{"sweep.csv"}) {
-			t.Fatalf("it writes %v", got)
-		}
 	}
-	text, err := os.ReadFile(filepath.Join(dir, "sweep.csv"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	sample.Golden(t, "sweep.csv", text)
-	rows, err := csv.NewReader(bytes.NewReader(text)).ReadAll()
+	sample.Golden(t, "sweep.csv", text.Bytes())
+	rows, err := csv.NewReader(&text).ReadAll()
 	if err != nil || len(rows) != len(runs)+1 {
 		t.Fatalf("the table has %d rows: %v", len(rows), err)
-	}
-	file := filepath.Join(dir, "sweep.csv")
-	if err := WriteSweepTable(file, "sweep.csv", runs); err == nil || strings.Contains(err.Error(), "\n") {
-		t.Errorf("into a file it returns %v", err)
 	}
 }
 
 // TestPaper draws a figure as it stands in a column of a publication: as wide as that, with no caption, equal in every
 // run, and also as PDF.
 func TestPaper(t *testing.T) {
-	figure, err := DrawSweep("requests", sweepOf(t))
+	figure, err := totalsOf(sweepOf(t)).Draw("requests")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -145,7 +134,7 @@ func TestEqualCurves(t *testing.T) {
 	for kind, want := range map[string]string{
 		"requests": "some/queue = some/twin", "wait": "some/queue = some/polling = some/twin",
 	} {
-		figure, err := DrawSweep(kind, runs)
+		figure, err := totalsOf(runs).Draw(kind)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -161,7 +150,7 @@ func TestViolatedCaptionCountsWhatIsDrawn(t *testing.T) {
 	for i := range runs {
 		runs[i].Find = "R1"
 	}
-	f, err := DrawSweep("violated", runs)
+	f, err := totalsOf(runs).Draw("violated")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -148,7 +148,7 @@ func enclosed(text string) string {
 	return text
 }
 
-// faultsNote says nothing of a sweep without faults, since earlier releases saved none.
+// faultsNote says nothing of a sweep without faults, since a stored one may have left them out.
 func (t *SweepTotals) faultsNote() string {
 	if !t.some(func(c *sweepCell) bool { return len(c.faults()) > 0 }) {
 		return ""
@@ -258,7 +258,7 @@ func (t *SweepTotals) windowNote() string {
 		if simulated.some(func(c *sweepCell) bool { return c.Loop }) {
 			return "Whole runs, from the start of the first loop."
 		}
-		if simulated.some((*sweepCell).endsAtLastHold) {
+		if simulated.some(func(c *sweepCell) bool { return c.EndsAtLastHold }) {
 			return "Whole runs, from the first acquire to the end of the last hold."
 		}
 		return "Whole runs, from the first acquire to the end of the last wait or hold."

@@ -12,7 +12,7 @@ import (
 )
 
 // sweepFormat is the version of what Save writes.
-const sweepFormat = 1
+const sweepFormat = 2
 
 // mostSweepCells bounds a file that ReadSweep takes, since drawing it is quadratic in them.
 const mostSweepCells = 10_000
@@ -47,9 +47,10 @@ func ReadSweep(text []byte) (*SweepTotals, error) {
 	if i := slices.IndexFunc(saved.Cells, func(c *sweepCell) bool { return !c.plausible() }); i >= 0 {
 		return nil, fmt.Errorf("it is damaged (cell %d is impossible); run the sweep again", i+1)
 	}
-	for _, c := range saved.Cells {
-		if c.Real && c.Measured == 1 && c.Figures != nil && c.Figures[jainKind].N == 0 { // some files have only the sum
-			c.Figures[jainKind] = spread{}.with(float64(c.Jain) / million)
+	if saved.Format == 1 {
+		err = upgradeFormat1(text, saved.Cells)
+		if err != nil {
+			return nil, fmt.Errorf("it is damaged (%w); run the sweep again", err)
 		}
 	}
 	t := &SweepTotals{cells: saved.Cells}
@@ -62,6 +63,9 @@ func ReadSweep(text []byte) (*SweepTotals, error) {
 // plausible refuses numbers that no sweep gives and no axis can show.
 func (c *sweepCell) plausible() bool {
 	if c == nil || c.Measured < 0 || c.Runs < c.Measured || c.Unknown < 0 || c.Unknown > c.Measured {
+		return false
+	}
+	if c.Unexplained < 0 || c.Unexplained > c.Unknown {
 		return false
 	}
 	if c.Planned < 0 || c.Planned > 0 && c.Planned < c.Runs || c.expected() > math.MaxInt/(8*mostSweepCells) {

@@ -50,7 +50,7 @@ var flawOfResult = map[checker.Property]*flaw{
 }
 
 // flawOfProperty is the same for runs that lack the table's results: those of jobs, leader loops, the view of a gate,
-// and releases up to 006e92f2.
+// and some stored sweeps.
 var flawOfProperty = map[checker.Property]*flaw{
 	checker.MutualExclusion: unsafeFlaw, checker.OneLeader: unsafeFlaw, checker.GrantExclusivity: unsafeFlaw,
 	checker.Resource: unsafeFlaw, checker.ResourceFenced: unsafeFlaw, checker.Invariant: unsafeFlaw,
@@ -69,7 +69,6 @@ func (c *sweepCell) stalled(w *measure.Window) bool {
 	return !c.TableResults && w != nil && w.Cut == measure.CutByStall
 }
 
-// flaws reads only what earlier releases saved too, so their sweeps get the marks.
 func (c *sweepCell) flaws() []*flaw {
 	has := map[*flaw]bool{
 		unsafeFlaw: c.Figures[holdersKind].N > 0, // also where a fault excuses the overlap
@@ -124,13 +123,6 @@ func (s *sweep) flawWarning(k *sweepKind) string {
 			return s.placeTextWith(g, func(*sweepCell) string { return "" }) + f.properties(g.points)
 		}
 		sentences = append(sentences, f.lead+": "+listGaps(gaps, place)+".")
-		if f == stuckFlaw && k.showsRate() && flawed.some((*sweepCell).endsAtLastHold) {
-			sentences = append(sentences, "An earlier release measured these rates only up to the last hold, so they can "+
-				"be too high; run the sweep again.")
-		} else if f == stuckFlaw && flawed.some((*sweepCell).mayMixStuckRuns) {
-			sentences = append(sentences, "An earlier release saved these runs together with any that were not stuck; "+
-				"run the sweep again to see them apart.")
-		}
 	}
 	return visible.Line(strings.Join(sentences, " "))
 }

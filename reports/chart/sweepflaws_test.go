@@ -133,18 +133,11 @@ func TestFiguresOfAFailingLockShowItsValues(t *testing.T) {
 }
 
 func TestStoredRatesSayWhereTheyEnd(t *testing.T) {
-	var saved bytes.Buffer
-	if err := totalsOf(spoiledSweep(violating(80, "lost-wakeup"))).Save(&saved); err != nil {
-		t.Fatal(err)
-	}
-	released := bytes.ReplaceAll(saved.Bytes(), []byte(`"spans_waits":true,`), nil)
-	for old, text := range map[bool][]byte{false: saved.Bytes(), true: released} {
-		totals, err := ReadSweep(text)
-		if err != nil {
-			t.Fatal(err)
-		}
+	fresh := totalsOf(spoiledSweep(violating(80, "lost-wakeup")))
+	for old, keys := range map[bool]string{false: `"view":"unexcused","spans_waits":true`, true: `"view":"unexcused"`} {
+		totals := asFormat1(t, fresh, keys)
 		f := drawnKind(t, throughputKind, totals)
-		if len(markedAs(f, stuckFlaw)) != 1 || strings.Contains(f.flaws, "last hold") != old ||
+		if len(markedAs(f, stuckFlaw)) != 1 || strings.Contains(f.warning, "last hold") != old ||
 			strings.Contains(f.caption, "last hold") != old {
 			t.Errorf("saved by an earlier release: %v; %s", old, f.Caption())
 		}
@@ -238,9 +231,10 @@ func TestStoredMeansSayThatTheyMayIncludeStuckRuns(t *testing.T) {
 	totals := totalsOf(mixedSweep(violating(4, "lost-wakeup")))
 	mixed := totals.cells[len(totals.cells)-1]
 	mixed.Mixed, mixed.StuckRuns = nil, 0
+	totals = asFormat1(t, totals, `"view":"unexcused","spans_waits":true`)
 	f := drawnKind(t, throughputKind, totals)
-	if !strings.Contains(f.flaws, "earlier release") || lastOf(totals.summary(), "stuck_runs", 1)[0] != "" {
-		t.Errorf("the warning is %q, and the summary %q", f.flaws, totals.summary())
+	if !strings.Contains(f.warning, "see them apart") || lastOf(totals.summary(), "stuck_runs", 1)[0] != "" {
+		t.Errorf("the warning is %q, and the summary %q", f.warning, totals.summary())
 	}
 }
 

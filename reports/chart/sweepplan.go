@@ -123,7 +123,7 @@ const (
 func (t *SweepTotals) Incomplete() string {
 	t = cmp.Or(t.whole, t)
 	return sentences(t.missingRuns(), t.missedFaults(), t.shareWarnings(), t.apart().starvation(waitCheck),
-		t.apart().shortWindows(windowChecks...), t.leniencyWarning())
+		t.apart().shortWindows(windowChecks...), t.caveats(violatedKind), t.leniencyWarning())
 }
 
 // sentences joins those that are not empty.

@@ -135,7 +135,7 @@ func TestHeatMaps(t *testing.T) {
 }
 
 func TestEveryPointAgainstThroughputIsLabelled(t *testing.T) {
-	f, err := DrawSweep("wait-throughput", sweepOf(t)[6:])
+	f, err := totalsOf(sweepOf(t)[6:]).Draw("wait-throughput")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -63,25 +63,6 @@ func (c *sweepCell) groupWords() string {
 	return ""
 }
 
-// stuckCount reports how many runs were stuck. Releases up to 51a622b8 did not save that, so it is known for their
-// cells only if no run or every run was stuck.
-func (c *sweepCell) stuckCount() (runs int, known bool) {
-	if c.StuckRuns > 0 || !slices.Contains(c.flaws(), stuckFlaw) {
-		return c.StuckRuns, true
-	}
-	all := c.Measured == 1
-	for shown, n := range c.Shown { // order-free: any one suffices
-		all = all || n == c.Measured && c.flawOf(shown) == stuckFlaw
-	}
-	return c.Measured, all
-}
-
-// mayMixStuckRuns reports whether an earlier release may have averaged the cell's stuck runs with working ones.
-func (c *sweepCell) mayMixStuckRuns() bool {
-	_, known := c.stuckCount()
-	return !known
-}
-
 // plausibleGroups refuses groups that do not divide the cell.
 func (c *sweepCell) plausibleGroups() bool {
 	if c.StuckRuns < 0 || c.StuckRuns > c.Measured {

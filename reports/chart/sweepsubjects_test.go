@@ -28,7 +28,7 @@ func TestALoopGetsOnlyItsOwnFigures(t *testing.T) {
 	wanted := map[string]string{leaderlessKind: "0.250000", dutyGapKind: "11.000000"}
 	runs := []measure.SweepRun{runWith("1s", &measure.Summary{Loop: loop})}
 	for _, kind := range SweepKinds() {
-		f, err := DrawSweep(kind, runs)
+		f, err := totalsOf(runs).Draw(kind)
 		if (err == nil) != (wanted[kind] != "") || err == nil && f.rows[1][3] != wanted[kind] {
 			t.Errorf("%s: %v, %v", kind, f, err)
 		}
@@ -43,7 +43,7 @@ func TestAStarvedClientIsNamed(t *testing.T) {
 		}
 	}
 	runs := []measure.SweepRun{runWith("1s", steady(1, time.Millisecond)), runWith("2s", steady(0, time.Second))}
-	f, err := DrawSweep("wait", runs)
+	f, err := totalsOf(runs).Draw("wait")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,17 +51,17 @@ func TestAStarvedClientIsNamed(t *testing.T) {
 		!strings.Contains(f.series[0].name, "starved at 1 s") {
 		t.Errorf("the warning is %q, and the legend %q", f.warning, f.series[0].name)
 	}
-	_, err = DrawSweep("wait", runs[:1])
+	_, err = totalsOf(runs[:1]).Draw("wait")
 	if err == nil || !strings.Contains(err.Error(), "starved") {
 		t.Errorf("alone, the point gives %v", err)
 	}
 }
 
 func TestDistributionsShowTheLeastThinkTime(t *testing.T) {
-	f, err := DrawSweep("wait-cdf", []measure.SweepRun{
+	f, err := totalsOf([]measure.SweepRun{
 		runWith("1s", &measure.Summary{Waits: measure.Distribution{7e9}}),
 		runWith("2s", &measure.Summary{Waits: measure.Distribution{1e9}}),
-	})
+	}).Draw("wait-cdf")
 	if err != nil || f.rows[1][1] != "7.000000000" {
 		t.Errorf("%v, %v", f, err)
 	}

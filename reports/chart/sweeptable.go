@@ -1,42 +1,15 @@
 package chart
 
 import (
-	"bytes"
 	"cmp"
-	"errors"
-	"fmt"
-	"io"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/measure"
-	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/formula"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
-	"github.com/picklock-dev/picklock/internal/base/table"
 )
-
-// WriteSweepTable writes a CSV with one row for each run into a folder, and replaces what is there under its name. It
-// is written under another name first. Folders are made. Times are seconds; a missing figure is empty.
-func WriteSweepTable(dir, name string, runs []measure.SweepRun) error {
-	write := func(w io.Writer) error { return table.Write(w, sweepRows(runs)) }
-	if err := disk.WriteFiles(filepath.Clean(dir), disk.File{Name: name, Write: write}); err != nil {
-		return fmt.Errorf("cannot write the table %s: %w", filepath.Join(dir, name), err)
-	}
-	return nil
-}
-
-// HasSweepTable reports whether a folder has the table of these very runs, or none, so that they may be written there.
-func HasSweepTable(dir, name string, runs []measure.SweepRun) bool {
-	there, err := os.ReadFile(filepath.Join(dir, name))
-	var own bytes.Buffer
-	_ = table.Write(&own, sweepRows(runs)) // a buffer takes whatever it is given
-	return errors.Is(err, fs.ErrNotExist) || bytes.Equal(there, own.Bytes())
-}
 
 func sweepRows(runs []measure.SweepRun) [][]string {
 	header := []string{

@@ -16,11 +16,6 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
-// WriteSweepText prints a line for each lock at each value, over all seeds. It returns the first run that failed.
-func WriteSweepText(out io.Writer, runs []measure.SweepRun) (failed *measure.SweepRun) {
-	return totalsOf(runs).WriteText(out)
-}
-
 // textColumn is a column of the printed table. One whose cells are all empty is left out.
 type textColumn struct {
 	header, key string
@@ -140,7 +135,7 @@ func (t *SweepTotals) key(columns []textColumn) (key [][]string) {
 	return key
 }
 
-// WriteText is WriteSweepText for the runs that were added.
+// WriteText prints a line for each lock at each value, over all seeds. It returns the first run that failed.
 func (t *SweepTotals) WriteText(out io.Writer) (failed *measure.SweepRun) {
 	if len(t.cells) == 0 {
 		return nil
@@ -228,8 +223,8 @@ func (t *SweepTotals) summary() [][]string {
 			}
 		}
 		busy, planned, stuck := "", "", ""
-		if n, known := c.stuckCount(); known {
-			stuck = strconv.Itoa(n)
+		if !c.StuckUncounted {
+			stuck = strconv.Itoa(c.StuckRuns)
 		}
 		if c.Planned > 0 {
 			planned = strconv.Itoa(c.Planned)

@@ -16,7 +16,7 @@ import (
 // SweepTotals accumulates the runs of a sweep for its summary and plots. Its size does not grow with the number of
 // seeds. The zero value is ready to use.
 type SweepTotals struct {
-	// Table, if set, receives the CSV of WriteSweepTable as runs are added.
+	// Table, if set, receives a CSV row for each run that is added. Times are seconds; a missing figure is empty.
 	Table io.Writer
 	// Labels replaces names in figures; see ParseLabels.
 	Labels map[string]string
@@ -64,7 +64,7 @@ type sweepCell struct {
 	Measured int                    `json:"measured"`
 	Found    int                    `json:"found"`
 	FoundBy  map[string]int         `json:"found_by"` // by the words of Find
-	Unknown  int                    `json:"unknown"`  // runs for which the checker gave up; see SplitsUnknown
+	Unknown  int                    `json:"unknown"`  // runs for which the checker gave up, and the Unexplained
 
 	Got      int           `json:"got"`
 	Requests int           `json:"requests"`
@@ -73,16 +73,13 @@ type sweepCell struct {
 	Busy     time.Duration `json:"busy"`
 	Jain     int64         `json:"jain"`
 
-	// SpansWaits says that the spans include the waits after the last hold. Up to 821d2c2b, those of whole runs did not.
-	SpansWaits bool `json:"spans_waits,omitzero"`
-	// CountsWholeSpan says that requests and notifications were counted in all of the span. Up to 70aa7684, a whole run
-	// had those from the end of its first hold to the start of its last.
-	CountsWholeSpan bool `json:"counts_whole_span,omitzero"`
+	// EndsAtLastHold says that the spans leave out the waits after the last hold.
+	EndsAtLastHold bool `json:"ends_at_last_hold,omitzero"`
 	// Loop says that the subject is a leader loop.
 	Loop bool `json:"loop,omitzero"`
 
-	// Window has the fewest rounds of a run, and the means for Little's law. It is nil for whole runs, and in the files
-	// of releases that did not record it.
+	// Window has the fewest rounds of a run, and the means for Little's law. It is nil for whole runs, and if it
+	// was not recorded.
 	Window *measure.Window `json:"window,omitempty"`
 
 	Waits      histogram         `json:"waits"`
@@ -104,19 +101,23 @@ type sweepCell struct {
 	// Undecided and Unexercised count runs in the same way; see measure.SweepRun.
 	Undecided   map[string]int `json:"undecided,omitempty"`
 	Unexercised map[string]int `json:"unexercised,omitempty"`
-	// SplitsUnknown says that those two were recorded. Up to 7f16eeb2, Unknown had every run in which mutual exclusion
-	// was not exercised, too.
-	SplitsUnknown bool `json:"splits_unknown,omitzero"`
+	// Unexplained counts the runs among Unknown that may only have left mutual exclusion unexercised.
+	Unexplained int `json:"unexplained,omitzero"`
 
-	// View says whether overlaps were excused; see unexcusedView.
-	View string `json:"view,omitempty"`
+	// Caveats say what a stored sweep did not record.
+	Caveats []caveat `json:"caveats,omitempty"`
+
+	// GateView says that overlaps were excused, as in a CI check.
+	GateView bool `json:"gate_view,omitzero"`
 	// TableResults is that of the runs.
 	TableResults bool `json:"table_results,omitzero"`
 	// Starved is the most clients of one run that waited throughout it.
 	Starved int `json:"starved,omitzero"`
 
-	// StuckRuns counts the runs in which the lock was stuck; see stuckCount.
-	StuckRuns int `json:"stuck_runs,omitzero"`
+	// StuckRuns counts the runs in which the lock was stuck. StuckUncounted says that there were some, and their
+	// number is not known.
+	StuckRuns      int  `json:"stuck_runs,omitzero"`
+	StuckUncounted bool `json:"stuck_uncounted,omitzero"`
 	// Mixed is set if some runs were stuck and others were not.
 	Mixed  *cellGroups `json:"mixed,omitempty"`
 	groups cellGroups
@@ -135,14 +136,7 @@ func (c *sweepCell) decided(find string) int {
 }
 
 // gaveUp counts the runs that are known to lack a verdict on something that the sweep counts.
-func (c *sweepCell) gaveUp() int {
-	if !c.SplitsUnknown {
-		return 0
-	}
-	return c.Unknown
-}
-
-func (c *sweepCell) endsAtLastHold() bool { return !c.Steady && !c.SpansWaits }
+func (c *sweepCell) gaveUp() int { return c.Unknown - c.Unexplained }
 
 func (c *sweepCell) finds() []string { return strings.Split(c.Find, ",") }
 
@@ -184,9 +178,8 @@ func newCell(r *measure.SweepRun) *sweepCell {
 		Find: r.Find, Profile: r.Profile, Timing: fmt.Sprint(r.Lease, r.LatencyLow, r.LatencyHigh), Clients: r.Clients,
 		Real: r.Real, Results: map[checker.Result]int{}, Shown: map[string]int{}, FoundBy: map[string]int{},
 		Seeds: seedSet{}, Figures: map[string]spread{}, Unchecked: map[string]int{},
-		BusyProfile: r.BusyProfile, RoundTrip: r.RoundTrip, Workload: r.Workload, SpansWaits: true,
-		Undecided: map[string]int{}, Unexercised: map[string]int{}, SplitsUnknown: true, View: viewOf(r),
-		TableResults: r.TableResults, CountsWholeSpan: true,
+		BusyProfile: r.BusyProfile, RoundTrip: r.RoundTrip, Workload: r.Workload,
+		Undecided: map[string]int{}, Unexercised: map[string]int{}, GateView: r.GateView, TableResults: r.TableResults,
 	}
 }
 

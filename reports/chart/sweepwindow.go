@@ -161,15 +161,6 @@ func (s *sweep) whyLeftOut(check *windowCheck) string {
 	return "a client starved for a whole run, so its wait is too long to measure"
 }
 
-// partialCounts warns of counts per grant that an earlier release took from a part of each run.
-func (t *SweepTotals) partialCounts(k *sweepKind) string {
-	partial := t.some(func(c *sweepCell) bool { return !c.Steady && !c.CountsWholeSpan })
-	if !partial || !strings.HasSuffix(k.column, "_per_grant") {
-		return ""
-	}
-	return "An earlier release counted only from the end of the first hold to the start of the last; run the sweep again."
-}
-
 // shortWindows names the points that fail the checks, and the limits to raise; "" if there are none.
 func (t *SweepTotals) shortWindows(checks ...*windowCheck) string {
 	var sentences, remedies []string

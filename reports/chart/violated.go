@@ -8,7 +8,6 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
-	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
@@ -79,7 +78,7 @@ func violatedShare(s *sweep, k *sweepKind) (*Figure, error) {
 
 // shareWarnings says which runs a share leaves out or cannot vouch for, beyond those of missingRuns.
 func (t *SweepTotals) shareWarnings() string {
-	return sentences(t.uncheckedFinds(), t.unexercisedFinds(), t.unexplainedUnknowns())
+	return sentences(t.uncheckedFinds(), t.unexercisedFinds())
 }
 
 // unexercisedFinds names the points at which a share of zero is no pass, since no run exercised the property.
@@ -101,17 +100,4 @@ func (t *SweepTotals) unexercisedFinds() string {
 		}
 	}
 	return visible.Line(sentences(all...))
-}
-
-// unexplainedUnknowns is about a sweep that was saved without the reasons for its unknown results.
-func (t *SweepTotals) unexplainedUnknowns() string {
-	runs := 0
-	for _, c := range t.cells {
-		runs += c.Unknown - c.gaveUp()
-	}
-	if runs == 0 {
-		return ""
-	}
-	return fmt.Sprintf("An earlier release did not save why %s had an unknown result. The shares count such runs, and "+
-		"are too low if the checker gave up on any; run the sweep again.", quantity.Plural(runs, "run"))
 }

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"math"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -44,7 +45,7 @@ func TestShareIsOfTheRunsThatCouldShowIt(t *testing.T) {
 	if totals.missingRuns() == "" || totals.uncheckedFinds() == "" {
 		t.Errorf("it does not say which runs are left out: %q", totals.Incomplete())
 	}
-	if text := totals.unexercisedFinds() + totals.unexplainedUnknowns(); text != "" {
+	if text := totals.unexercisedFinds() + totals.caveats(violatedKind); text != "" {
 		t.Errorf("it warns: %s", text)
 	}
 	if totalsOf(raceRuns()[4:]).unexercisedFinds() == "" {
@@ -64,7 +65,7 @@ func TestShareOfAnEarlierRelease(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := column(f.rows, "share_of_runs"); got[0] != "0.080000" || (f.warning != totals.leniencyWarning()) != warns {
+		if got := column(f.rows, "share_of_runs"); got[0] != "0.080000" || strings.Contains(f.warning, "unknown result") != warns {
 			t.Errorf("with %d unknown runs the share is %s, and the warning %q", unknown, got, f.warning)
 		}
 	}

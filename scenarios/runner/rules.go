@@ -64,17 +64,16 @@ type ruleRow struct {
 	change func(*rules)
 }
 
-// ruleRows are applied in order. A released row never changes, since saved runs must keep their hashes. A correction of
-// the network, the servers or the end of a run is a new timing.
+// ruleRows are applied in order.
 var ruleRows = []ruleRow{
-	// "as-deployed", since ca5355ba: a cell of the table.
+	// "as-deployed": a cell of the table.
 	{func(s *scenarios.Scenario) bool { return s.AsDeployed }, func(r *rules) {
 		r.withoutHelp()
 		r.clientDefaults, r.ownConnections, r.limitsDials, r.locksOnly = true, true, true, true
 		r.linuxTCP, r.renewsByPingOnly, r.expiresFirst = true, true, true
 		r.paces, r.oversleepsTimers, r.keepsOverlaps, r.endsWithClients = false, true, true, true
 	}},
-	// "unexcused", since 006e92f2: a measurement. rulesOf adds the table's results for a lock.
+	// "unexcused": a measurement. rulesOf adds the table's results for a lock.
 	{func(s *scenarios.Scenario) bool { return s.Unexcused }, (*rules).withoutHelp},
 	// "grants": a steady load, which is stopped in full flow and takes no shortcut.
 	{func(s *scenarios.Scenario) bool { return s.Grants > 0 }, func(r *rules) {
@@ -84,19 +83,19 @@ var ruleRows = []ruleRow{
 	// "production": a gate with the settings that an application has.
 	{func(s *scenarios.Scenario) bool { return s.Production }, func(r *rules) { r.clientDefaults = true }},
 
-	// "real-timing", since 7f16eeb2.
+	// "real-timing".
 	{func(s *scenarios.Scenario) bool { return s.RealTiming }, (*rules).withRealTiming},
-	// "resend-jitter", since 006e92f2.
+	// "resend-jitter".
 	{func(s *scenarios.Scenario) bool { return s.ResendJitter }, func(r *rules) { r.drawsResends = true }},
-	// "timing: 1", since 70aa7684: a new run of a user's file with packet loss.
+	// "timing: 1": a new run of a user's file with packet loss.
 	{fromTiming(scenarios.LossTiming), func(r *rules) { r.strictResends = true }},
-	// "timing: 2", since 70aa7684: a sweep, an envelope, or a user's file in the table.
+	// "timing: 2": a sweep, an envelope, or a user's file in the table.
 	{fromTiming(scenarios.MeasuredTiming), func(r *rules) {
 		r.withRealTiming()
 		r.linuxTCP, r.usualSyncTimeout, r.drawsTickPhase = true, true, true
 		r.waitsUntilStuck, r.lossExtendsBounds = true, true
 	}},
-	// "timing: 3": the same commands, after 70aa7684.
+	// "timing: 3": the same commands, with ZooKeeper's default tick.
 	{fromTiming(scenarios.DefaultZooKeeperTiming), func(r *rules) { r.defaultTick, r.drawsSessionAges = true, true }},
 }
 

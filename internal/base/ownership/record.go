@@ -163,8 +163,8 @@ func (r *Record) derive() *derived {
 	return d
 }
 
-// lockTest brings the histories of releases up to 4511a4a1 into today's form. If one of those names no lock keys, they
-// are the keys that get a TTL of one lease, or else all keys.
+// lockTest tells the lock keys. If a history names none, they are the keys that get a TTL of one lease, or else all
+// keys.
 func (r *Record) lockTest() func(*keys.Version) bool {
 	leased := map[string]bool{}
 	for _, v := range r.index.All() {

@@ -2,7 +2,10 @@
 // then deal with current names only. Stored files are never altered. See docs/reference/limits.md.
 package upgrade
 
-import "strings"
+import (
+	"strings"
+	"time"
+)
 
 // Format returns the current name of a file format, such as "lockstep replay 2" or "lockstep-history/1". The project
 // was first released as lockstep, and the rename changed no format version.
@@ -30,8 +33,10 @@ func RetiredProperty(name string) bool {
 }
 
 // Failover reads what earlier releases recorded only in the text of a fault: whether it is a failover, whether that
-// lost nothing, and whether the old primary kept serving.
-func Failover(text string) (is, kept, goesOn bool) {
-	return strings.HasPrefix(text, "fail over "), strings.Contains(text, " losing nothing"),
-		strings.Contains(text, " goes on for ")
+// lost nothing, and for how long the old primary kept serving.
+func Failover(text string) (is, kept bool, goesOn time.Duration) {
+	_, after, _ := strings.Cut(text, " goes on for ")
+	word, _, _ := strings.Cut(after, " ")
+	goesOn, _ = time.ParseDuration(word) // zero if the text has none
+	return strings.HasPrefix(text, "fail over "), strings.Contains(text, " losing nothing"), goesOn
 }

@@ -160,7 +160,7 @@ func (p *plotCommand) redraw(cmd *cobra.Command, file string) error {
 		return err
 	}
 	if !totals.HasPlan() {
-		fmt.Fprintln(cmd.OutOrStdout(), "\nAn earlier release saved this sweep, and did not record whether it was cut short.")
+		fmt.Fprintln(cmd.OutOrStdout(), "\nThis sweep does not record whether it was cut short.")
 	}
 	defer sayIncomplete(cmd.OutOrStdout(), totals)
 	if drawn == 0 {
