@@ -129,6 +129,7 @@ linters:
             - github.com/goccy/go-yaml
             - github.com/yuin/gopher-lua
             - golang.org/x/sys
+            - golang.org/x/text
         # Reads what a run has recorded, and runs nothing.
         explain:
           files: ["${config-path}/internal/explain/**", "!$test"]

@@ -26,6 +26,7 @@ require (
 	github.com/zeebo/xxh3 v1.1.0 // indirect
 	go.uber.org/atomic v1.12.0 // indirect
 	golang.org/x/sys v0.50.0 // indirect
+	golang.org/x/text v0.44.0 // indirect
 )
 
 replace github.com/picklock-dev/picklock => ..
@@ -36,4 +37,5 @@ replace (
 	github.com/klauspost/cpuid/v2 => github.com/klauspost/cpuid/v2 v2.2.10
 	github.com/redis/go-redis/v9 => github.com/redis/go-redis/v9 v9.22.0
 	golang.org/x/sys => golang.org/x/sys v0.48.0
+	golang.org/x/text => golang.org/x/text v0.28.0
 )

@@ -32,17 +32,16 @@ func resave(text string, random *rand.Rand) []byte {
 	pick := func(choices ...string) string { return choices[random.IntN(len(choices))] }
 	ending := pick("\n", "\r\n", "\r")
 	var b strings.Builder
-	b.WriteString(pick("", "\ufeff"))
 	for line := range strings.SplitSeq(strings.TrimSuffix(text, "\n"), "\n") {
 		b.WriteString(pick("", "", "", ending, " \t"+ending) + line + pick("", "", "  ", "\t") + ending)
 	}
 	text = strings.TrimSuffix(b.String(), ending) + pick("", ending, ending+ending)
 	order := []binary.AppendByteOrder{nil, binary.LittleEndian, binary.BigEndian}[random.IntN(3)]
 	if order == nil {
-		return []byte(text)
+		return []byte(pick("", "\ufeff") + text)
 	}
 	var encoded []byte
-	for _, unit := range utf16.Encode([]rune(text)) {
+	for _, unit := range utf16.Encode([]rune("\ufeff" + text)) {
 		encoded = order.AppendUint16(encoded, unit)
 	}
 	return encoded
@@ -124,9 +123,6 @@ func TestDecodingByteByByte(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for range 200 {
 		text := resave("a é\n🔒\nb\n", random)
-		if text[0] == '\n' || text[0] == '\r' {
-			continue // a lone line ending is taken for interactive UTF-8
-		}
 		whole, _ := io.ReadAll(textfile.NewReader(bytes.NewReader(text)))
 		got, err := io.ReadAll(iotest.OneByteReader(textfile.NewReader(iotest.OneByteReader(bytes.NewReader(text)))))
 		if err != nil || !bytes.Equal(got, whole) || strings.Join(strings.Fields(string(got)), "") != "aé🔒b" {
