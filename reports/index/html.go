@@ -1,9 +1,7 @@
 package index
 
 import (
-	"crypto/sha256"
 	_ "embed"
-	"encoding/base64"
 	"fmt"
 	"html/template"
 	"io"
@@ -27,14 +25,8 @@ var markup string
 
 // Policy is the content security policy of the page. It allows the page's own style and script, local plots and, where
 // it is served, polling for changes.
-var Policy = fmt.Sprintf("default-src 'none'; style-src '%s'; script-src '%s'; connect-src 'self'; base-uri 'none'; "+
-	"img-src 'self' file:; form-action 'none'", digest(style), digest(script))
-
-// digest names a text of the page in its policy.
-func digest(text string) string {
-	sum := sha256.Sum256([]byte(text))
-	return "sha256-" + base64.StdEncoding.EncodeToString(sum[:])
-}
+var Policy = fmt.Sprintf("default-src 'none'; style-src %s; script-src %s; connect-src 'self'; base-uri 'none'; "+
+	"img-src 'self' file:; form-action 'none'", theme.Digest(style), theme.Digest(script))
 
 var page = template.Must(template.New("index").Funcs(template.FuncMap{
 	"steps":     stepsOf,

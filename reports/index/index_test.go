@@ -17,6 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/internal/base/theme"
 	"github.com/picklock-dev/picklock/internal/dev/sample"
 	"github.com/picklock-dev/picklock/reports/ci"
 )
@@ -242,7 +243,7 @@ func TestPolicy(t *testing.T) {
 	}
 	for _, part := range []struct{ tag, text string }{{"style", style}, {"script", script}} {
 		if !strings.Contains(got, "<"+part.tag+">"+part.text+"</"+part.tag+">") ||
-			!strings.Contains(Policy, part.tag+"-src '"+digest(part.text)+"'") {
+			!strings.Contains(Policy, part.tag+"-src "+theme.Digest(part.text)) {
 			t.Errorf("the %s of the page is not the one that the policy names", part.tag)
 		}
 	}

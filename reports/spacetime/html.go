@@ -3,7 +3,6 @@ package spacetime
 import (
 	"bytes"
 	"compress/gzip"
-	"crypto/sha256"
 	"embed"
 	"encoding/base64"
 	"encoding/json"
@@ -11,6 +10,8 @@ import (
 	"html"
 	"io"
 	"strings"
+
+	"github.com/picklock-dev/picklock/internal/base/theme"
 )
 
 //go:embed assets
@@ -53,10 +54,6 @@ func (p *Page) pack() (string, error) {
 
 // policy allows the page its own script and style, each by its digest, and nothing else.
 func policy(style, script string) string {
-	digest := func(text string) string {
-		sum := sha256.Sum256([]byte(text))
-		return "'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
-	}
-	return "default-src 'none'; script-src " + digest(script) + "; style-src " + digest(style) +
+	return "default-src 'none'; script-src " + theme.Digest(script) + "; style-src " + theme.Digest(style) +
 		"; base-uri 'none'; form-action 'none'"
 }

@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	texttable "github.com/picklock-dev/picklock/internal/base/table"
 )
 
 // noteWidth is how many characters a line of a note has.
@@ -86,7 +87,7 @@ func (p *Page) mermaidLine(l line, used []int) string {
 	if l.number != 0 {
 		text = fmt.Sprintf("%d. %s", l.number, text)
 	}
-	parts := wrap(plain(text), noteWidth)
+	parts := texttable.Lines(noteWidth, "", "", strings.Fields(plain(text)))
 	for i := range parts {
 		parts[i] = said(parts[i])
 	}
@@ -119,22 +120,4 @@ func plain(text string) string {
 	return strings.Join(strings.FieldsFunc(text, func(r rune) bool {
 		return unicode.IsSpace(r) || !unicode.IsPrint(r) || r == utf8.RuneError
 	}), " ")
-}
-
-// wrap breaks a text between words into lines of at most so many characters. A word that is longer has a line of its
-// own. Two colons never begin a line, where the log of a build would take them for a command.
-func wrap(text string, most int) []string {
-	var lines []string
-	current := ""
-	for _, word := range strings.Fields(text) {
-		switch {
-		case current == "":
-			current = word
-		case utf8.RuneCountInString(current+" "+word) > most && !strings.HasPrefix(word, "::"):
-			lines, current = append(lines, current), word
-		default:
-			current += " " + word
-		}
-	}
-	return append(lines, current)
 }

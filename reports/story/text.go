@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/table"
 )
 
 const (
@@ -123,24 +124,11 @@ func (b *page) wrap(text string, indent int) {
 var seconds = regexp.MustCompile(`(\d) (s\b)`)
 
 // wrapFrom writes a paragraph whose first line has already come as far as the indent. It keeps numbers and units
-// together, and begins no line with two colons, where the log of a build would take them for a command.
+// together.
 func (b *page) wrapFrom(text string, indent int) {
 	const space = "\x00" // one at which no line ends
-	text = strings.ReplaceAll(seconds.ReplaceAllString(text, "$1"+space+"$2"), " ::", space+"::")
-	column := indent
-	for i, word := range strings.Fields(text) {
-		width := utf8.RuneCountInString(word)
-		switch {
-		case i == 0:
-		case column+1+width > b.width:
-			b.WriteString("\n" + strings.Repeat(" ", indent))
-			column = indent
-		default:
-			b.WriteByte(' ')
-			column++
-		}
-		b.WriteString(strings.ReplaceAll(word, space, " "))
-		column += width
-	}
+	words := strings.Fields(seconds.ReplaceAllString(text, "$1"+space+"$2"))
+	lines := strings.Join(table.Lines(b.width-indent, "", "", words), "\n"+strings.Repeat(" ", indent))
+	b.WriteString(strings.ReplaceAll(lines, space, " "))
 	b.WriteByte('\n')
 }

@@ -78,18 +78,25 @@ func columnWidths(rows [][]string) (widths []int) {
 
 // Wrap writes text within Width. The first line starts with first and the others with rest.
 func Wrap(out io.Writer, first, rest, text string) {
-	words := strings.Fields(text)
-	if len(words) == 0 {
-		return
+	for _, line := range Lines(Width, first, rest, strings.Fields(text)) {
+		fmt.Fprintln(out, line)
 	}
-	line := first + words[0]
-	for _, word := range words[1:] {
-		if utf8.RuneCountInString(line+" "+word) > Width {
-			fmt.Fprintln(out, line)
-			line = rest + word
+}
+
+// Lines joins parts with spaces, and breaks lines between them to fit a width. The first line starts with first and the
+// others with rest. No break comes before two colons, which a CI log would take for the start of a command.
+func Lines(width int, first, rest string, parts []string) []string {
+	if len(parts) == 0 {
+		return nil
+	}
+	lines := []string{first + parts[0]}
+	for _, part := range parts[1:] {
+		longer := lines[len(lines)-1] + " " + part
+		if utf8.RuneCountInString(longer) > width && !strings.HasPrefix(part, "::") {
+			lines = append(lines, rest+part)
 		} else {
-			line += " " + word
+			lines[len(lines)-1] = longer
 		}
 	}
-	fmt.Fprintln(out, line)
+	return lines
 }

@@ -5,6 +5,13 @@ import (
 	"testing"
 )
 
+func TestLines(t *testing.T) {
+	got := Lines(10, "- ", "  ", []string{"één twee", "a", "longer word", "::b", "c"})
+	if want := "- één twee|  a|  longer word ::b|  c"; strings.Join(got, "|") != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestText(t *testing.T) {
 	long, words := strings.Repeat("x", 70), strings.Repeat("word ", 14)
 	for name, test := range map[string]struct {

@@ -1,4 +1,5 @@
-// Package theme has the style sheet that the index and the pages of sweeps and comparisons share.
+// Package theme has the style sheet that the index and the pages of sweeps and comparisons share, and the digest
+// for the security policies of pages.
 package theme
 
 import _ "embed"

@@ -8,11 +8,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	texttable "github.com/picklock-dev/picklock/internal/base/table"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
@@ -30,16 +30,9 @@ type terminal struct {
 
 // wrap joins the parts with spaces, and breaks lines only between them.
 func (w terminal) wrap(first, rest string, parts []string) {
-	line := first + parts[0]
-	for _, part := range parts[1:] {
-		if utf8.RuneCountInString(line+" "+part) > cmp.Or(w.width, defaultWidth) {
-			fmt.Fprintln(w.out, line)
-			line = rest + part
-		} else {
-			line += " " + part
-		}
+	for _, line := range texttable.Lines(cmp.Or(w.width, defaultWidth), first, rest, parts) {
+		fmt.Fprintln(w.out, line)
 	}
-	fmt.Fprintln(w.out, line)
 }
 
 func (w terminal) paragraph(text, indent string) {
