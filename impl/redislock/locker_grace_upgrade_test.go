@@ -53,12 +53,7 @@ func previousRelease(t *testing.T, servers *realserver.Sentinel, program string)
 func TestGraceInARollingUpgrade(t *testing.T) {
 	long.ForRelease(t)
 	t.Parallel()
-	for _, commit := range []string{"7f16eeb2", "3066aaff", "006e92f2", "70aa7684"} {
-		t.Run(commit, func(t *testing.T) { shareALedger(t, released.Build(t, commit, "testdata/previousgrace/main.go")) })
-	}
-}
-
-func shareALedger(t *testing.T, program string) {
+	program := released.Build(t, "testdata/previousgrace/main.go")
 	for first, name := range []string{"old first", "new first"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

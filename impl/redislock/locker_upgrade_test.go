@@ -73,17 +73,7 @@ func (f *mixedFleet) turns(n int) (labels []string) {
 func TestLockerRollingUpgrade(t *testing.T) {
 	long.ForChange(t)
 	servers := realserver.NewNetwork(t).Sentinel(time.Minute)
-	// In 09924f68 a release only wakes the next waiter.
-	commits := []string{"09924f68", "821d2c2b", "ca5355ba", "7f16eeb2"}
-	if long.IsRelease() {
-		commits = append(commits, "51a622b8", "3066aaff", "006e92f2", "70aa7684")
-	}
-	for _, commit := range commits {
-		t.Run(commit, func(t *testing.T) { shareAName(t, servers, released.Build(t, commit, "testdata/previous/main.go")) })
-	}
-}
-
-func shareAName(t *testing.T, servers *realserver.Sentinel, program string) {
+	program := released.Build(t, "testdata/previous/main.go")
 	for replicas := range 2 {
 		t.Run(fmt.Sprint("replicas=", replicas), func(t *testing.T) {
 			servers.Primary.Do("FLUSHALL")

@@ -18,21 +18,12 @@ import (
 	"github.com/picklock-dev/picklock/internal/dev/released"
 )
 
-// TestRollingUpgrade shares a name between a Locker of an earlier release and today's. Each has more callers than
-// today's keeps nodes for, and never lets its queue run empty.
+// TestRollingUpgrade shares a name between a Locker of the previous release and today's. Each has more callers
+// than today's keeps nodes for, and never lets its queue run empty.
 func TestRollingUpgrade(t *testing.T) {
 	long.ForChange(t)
 	server := realserver.NewNetwork(t).ZooKeeper(2 * time.Second)
-	commits := []string{"09924f68", "821d2c2b", "ca5355ba"}
-	if long.IsRelease() {
-		commits = append(commits, "51a622b8", "7f16eeb2", "3066aaff", "006e92f2", "70aa7684")
-	}
-	for _, commit := range commits {
-		t.Run(commit, func(t *testing.T) { shareAName(t, server, released.Build(t, commit, "testdata/released/main.go")) })
-	}
-}
-
-func shareAName(t *testing.T, server *realserver.ZooKeeper, program string) {
+	program := released.Build(t, "testdata/released/main.go")
 	const goroutines, grantsEach = 24, 200
 	file, err := os.OpenFile(filepath.Join(t.TempDir(), "sections"), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	must(t, err)

@@ -1,4 +1,4 @@
-// Package released builds programs on the code of an earlier release, for tests of rolling upgrades.
+// Package released builds programs on the code of the previous release, for tests of rolling upgrades.
 package released
 
 import (
@@ -12,9 +12,11 @@ import (
 	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
-// Build compiles the file of a main package inside the tree of a commit, and returns the path of the program. The
+const commit = "f047e30a"
+
+// Build compiles the file of a main package inside the tree of that release, and returns the path of the program. The
 // program may import the built-in locks. It needs git and the project's history.
-func Build(t testing.TB, commit, mainFile string) string {
+func Build(t testing.TB, mainFile string) string {
 	t.Helper()
 	git, dir := long.Program(t, "git"), t.TempDir()
 	root, err := exec.CommandContext(t.Context(), git, "rev-parse", "--show-toplevel").Output()

@@ -1,4 +1,4 @@
-// Command previous is built with an earlier release, for a rolling upgrade. Its arguments are the address of Redis and
+// Command previous is built with the previous release, for a rolling upgrade. Its arguments are the address of Redis and
 // the number of replicas. Each line of its input, "label turns", starts a goroutine that takes the lock so often.
 package main
 

@@ -1,4 +1,4 @@
-// Command previousgrace is built with an earlier release that has WithGrace. Its arguments are the grace period, the
+// Command previousgrace is built with the previous release. Its arguments are the grace period, the
 // name of the primary and the addresses of the Sentinels. For each line of its input it takes the lock once, and prints
 // the token.
 package main

@@ -1,4 +1,4 @@
-// This program is built on an earlier release. Its goroutines take one lock again and again until its input is
+// This program is built on the previous release. Its goroutines take one lock again and again until its input is
 // closed, and append each critical section to a file.
 //
 //	released ADDRESS NAME GOROUTINES FILE
