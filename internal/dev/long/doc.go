@@ -5,5 +5,4 @@
 //	release    tests that call [ForRelease], and more seeds where a test asks [IsRelease]
 //
 // Without the variable, the tests that -run names run whatever their tier.
-// PICKLOCK_ALL=1 is another way to select change, and PICKLOCK_LONG=1 to select release.
 package long

@@ -51,7 +51,7 @@ func SkipUnderRace(t testing.TB) {
 
 // selectedTier reads the environment at each call, because the cache of go test ignores reads before the first test.
 func selectedTier() string {
-	tier, err := parseTier(os.Getenv, flagGiven)
+	tier, err := parseTier(os.Getenv("PICKLOCK_TIER"), flagGiven)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(2)
@@ -59,17 +59,15 @@ func selectedTier() string {
 	return tier
 }
 
-func parseTier(getenv func(string) string, given func(flag string) bool) (string, error) {
-	switch tier := getenv("PICKLOCK_TIER"); {
+func parseTier(tier string, given func(flag string) bool) (string, error) {
+	switch {
 	case tier == quick || tier == change || tier == release:
 		return tier, nil
 	case tier != "":
 		return "", fmt.Errorf("PICKLOCK_TIER=%q: want quick, change or release", tier)
-	case getenv("PICKLOCK_LONG") != "":
-		return release, nil
 	case given("test.run"):
 		return named, nil
-	case getenv("PICKLOCK_ALL") != "" || given("test.bench") || given("rewrite"):
+	case given("test.bench") || given("rewrite"):
 		return change, nil
 	default:
 		return quick, nil
