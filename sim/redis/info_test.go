@@ -5,8 +5,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/picklock-dev/picklock/sim"
 )
 
 // infoOf reads a reply of INFO. Its keys are like Server.hz.
