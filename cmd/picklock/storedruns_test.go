@@ -70,7 +70,8 @@ func (r storedRelease) expect(code int, pattern string, args ...string) string {
 		check(r.t, err)
 	}
 	output, got := stdout.String()+stderr.String(), command.ProcessState.ExitCode()
-	if code != anyResult && got != code || got >= cli.ExitUsage || !regexp.MustCompile("(?m)"+pattern).MatchString(output) {
+	wrongCode := code != anyResult && got != code || got >= cli.ExitUsage
+	if wrongCode || !regexp.MustCompile("(?m)"+pattern).MatchString(output) {
 		r.t.Fatalf("%q exits with %d, want %d and %s in\n%s", args, got, code, pattern, output)
 	}
 	return stdout.String()

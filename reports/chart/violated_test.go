@@ -65,7 +65,8 @@ func TestShareOfAnEarlierRelease(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := column(f.rows, "share_of_runs"); got[0] != "0.080000" || strings.Contains(f.warning, "unknown result") != warns {
+		got := column(f.rows, "share_of_runs")
+		if got[0] != "0.080000" || strings.Contains(f.warning, "unknown result") != warns {
 			t.Errorf("with %d unknown runs the share is %s, and the warning %q", unknown, got, f.warning)
 		}
 	}

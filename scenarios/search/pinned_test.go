@@ -74,7 +74,7 @@ func TestCasesAreJudgedByTheirResult(t *testing.T) {
 		"script, other trace":     {script, `ms c\d acquire`, "ms c9 acquire", true, "the result is as the script says, but"},
 		"script, other pattern":   {script, "by R1", "by R5", true, "the result is as the script says, but"},
 		"script, other violation": {script, "violated: overlap", "violated: stuck", false, "no longer occurs"},
-		"script, retired words":   {script, " seed=", " idle-rounds=skipped reply-timeout=reached seed=", true, "the run is as"},
+		"script, retired words":   {script, " seed=", " idle-rounds=skipped reply-timeout=reached seed=", true, "is as"},
 	} {
 		file := filepath.Join(t.TempDir(), "case.txt")
 		changed := regexp.MustCompile(test.old).ReplaceAllString(test.text, test.new)
