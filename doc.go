@@ -24,8 +24,9 @@
 // To test a lock, or code that uses one, import only this package. Three other uses have their own:
 //
 //   - To check a history that you recorded elsewhere: checker/history and checker.
-//   - To use a built-in lock in a program: impl, with impl/redislock or impl/zklock.
+//   - To use a built-in lock in a program: impl, with impl/redislock or impl/zklock, and impl/timeserver.
 //   - To run scenarios from your own tool: scenarios and scenarios/runner.
 //
-// The other packages are the parts of these and of the command. ARCHITECTURE.md describes them.
+// The packages that are not named here are parts of these and of the command, and can change in any release.
+// ARCHITECTURE.md describes them, and docs/reference/limits.md says what keeps working.
 package picklock
