@@ -37,7 +37,8 @@ type sweepCommand struct {
 	predicted []string
 	gateView  bool
 
-	// scenarioText is the file of the first lock's scenario.
+	// scenarioWord names the scenario, and scenarioText is its file for the first lock.
+	scenarioWord string
 	scenarioText []byte
 	// found is the first run that showed what is counted.
 	found *measure.SweepRun
@@ -221,7 +222,7 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 		fmt.Fprintf(cmd.OutOrStdout(), "the budget ended %s\n\n", progress)
 	}
 	if cmd.Flags().Changed("out") {
-		folder = sweepKind(totals).Destination(folder, ran == all || ctx.Err() == nil)
+		folder = s.kind(folder, totals).Destination(folder, ran == all || ctx.Err() == nil)
 	} else {
 		folder, err = s.folder(cmd, sweep, totals, table)
 	}

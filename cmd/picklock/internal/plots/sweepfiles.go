@@ -2,6 +2,7 @@ package plots
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -28,8 +29,21 @@ func (s *sweepCommand) folder(
 		if file := filepath.Join(dir, SweepFile); table != nil && table.Conflicts(file) {
 			return &outdir.ConflictError{File: file, Why: "has other runs"}
 		}
-		return sweepKind(totals).Check(dir)
+		return s.kind(dir, totals).Check(dir)
 	})
+}
+
+// kind leaves out the scenario if the sweep's input is in its place already, and is the user's. So one can edit a
+// sweep's scenario and run it into the same directory.
+func (s *sweepCommand) kind(dir string, totals *chart.SweepTotals) outdir.Kind {
+	kind := sweepKind(totals)
+	input, _ := os.Stat(s.scenarioWord) // a built-in scenario has no file
+	saved, _ := os.Stat(filepath.Join(dir, scenarios.ScenarioFile))
+	recorded := outdir.Kind{Name: kind.Name, Files: []string{scenarios.ScenarioFile}}
+	if os.SameFile(input, saved) && recorded.Check(dir) != nil {
+		kind.Files = slices.DeleteFunc(kind.Files, func(file string) bool { return file == scenarios.ScenarioFile })
+	}
+	return kind
 }
 
 // write writes the tables and the figures.
@@ -43,7 +57,10 @@ func (s *sweepCommand) write(
 		{Name: SweepFile, Write: table.CopyTo},
 		{Name: index.SummaryFile, Write: totals.WriteSummary},
 		{Name: SavedSweepFile, Write: totals.Save},
-		{Name: scenarios.ScenarioFile, Write: disk.Text(string(s.scenarioText))},
+	}
+	kind := s.kind(folder, totals)
+	if slices.Contains(kind.Files, scenarios.ScenarioFile) {
+		files = append(files, disk.File{Name: scenarios.ScenarioFile, Write: disk.Text(string(s.scenarioText))})
 	}
 	if s.found != nil {
 		files = append(files, disk.File{Name: foundFile, Write: disk.Text(s.found.ScenarioText)})
@@ -52,7 +69,7 @@ func (s *sweepCommand) write(
 	if s.find != "" { // the figure that was asked for comes first
 		kinds = append([]string{findPlot}, slices.DeleteFunc(kinds, func(kind string) bool { return kind == findPlot })...)
 	}
-	err := writeResult(sweepKind(totals), folder, func(d *draft) error {
+	err := writeResult(kind, folder, func(d *draft) error {
 		err := disk.WriteFiles(d.dir, files...)
 		if err != nil {
 			return cli.Internal(fmt.Errorf("cannot write the table %s: %w", filepath.Join(folder, SweepFile), err))

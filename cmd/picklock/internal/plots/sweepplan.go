@@ -78,7 +78,7 @@ func (s *sweepCommand) entrant(word string, lock source.NamedLock) (campaign.Ent
 		return campaign.Entrant{}, err
 	}
 	if s.scenarioText == nil {
-		s.scenarioText = scenario.AsWritten()
+		s.scenarioWord, s.scenarioText = word, scenario.AsWritten()
 	}
 	if i := slices.Index(s.quantities(), string(scenarios.VaryLoss)); i >= 0 {
 		scenario = withOwnLoss(s.flags.In, scenario, entry.Name, s.vary[i][0].Value)
