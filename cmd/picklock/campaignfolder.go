@@ -53,7 +53,8 @@ func (r *reporter) clearCampaign(errOut io.Writer) error {
 	}
 	previous, err := r.setAside()
 	if err == nil {
-		cli.WriteLine(errOut, "the unfinished campaign is set aside; resume it with: ", r.in.Again(r.resumeWords(previous)...))
+		command := r.in.Again(r.resumeWords(previous)...)
+		cli.WriteLine(errOut, "the unfinished campaign is set aside; resume it with: ", command)
 	}
 	return err
 }

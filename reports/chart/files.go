@@ -12,7 +12,8 @@ import (
 	"github.com/picklock-dev/picklock/reports"
 )
 
-// WriteFigure writes a figure as NAME.csv, .svg, .png and .pdf, over any files of these names. It creates the directory.
+// WriteFigure writes a figure as NAME.csv, .svg, .png and .pdf, over any files of these names. It creates the
+// directory.
 func WriteFigure(dir, name string, figure *Figure) error {
 	files := append(figure.files(name), disk.File{Name: name + ".pdf", Write: figure.WritePDF})
 	if err := disk.WriteFiles(filepath.Clean(dir), files...); err != nil {

@@ -263,7 +263,7 @@ func TestWrite(t *testing.T) {
 		}
 	}
 	entries, err := os.ReadDir(dir)
-	if err != nil || len(entries) != 2 {
+	if err != nil || len(entries) != 3 { // the run, the page and its record
 		t.Errorf("the folder holds %v, %v", entries, err)
 	}
 	text, err := os.ReadFile(filepath.Join(dir, File))

@@ -77,7 +77,9 @@ func TestConflicts(t *testing.T) {
 		"main.csv was not written by picklock":  func(dir string) error { return put(dir, files{"main.csv/a": "ours"}) },
 		".sha256 was not written by picklock":   func(dir string) error { return put(dir, files{recordFile: "mine"}) },
 		"plots is not a directory":              func(dir string) error { return put(dir, files{"plots": "mine"}) },
-		"main.csv belongs to another result":    func(dir string) error { return write(page, dir, files{"main.csv": "ours"}) },
+		"main.csv belongs to another result": func(dir string) error {
+			return write(page, dir, files{"main.csv": "ours"})
+		},
 		"main.csv has been edited": func(dir string) error {
 			return errors.Join(write(table, dir, files{"main.csv": "ours"}), put(dir, files{"main.csv": "ours, edited"}))
 		},

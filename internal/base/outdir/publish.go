@@ -111,7 +111,8 @@ func (k Kind) replace(dir, draft string, entries []entry) error {
 	if err != nil {
 		return err
 	}
-	// If the process is killed among the renames, the record has the files of both results, and the next one replaces them.
+	// If the process is killed among the renames, the record has the files of both results, and the next one replaces
+	// them.
 	both, err := k.withUnrecorded(dir, slices.Concat(record, entries), earlier)
 	if err != nil {
 		return err

@@ -139,8 +139,8 @@ func (d *directory) record(folder string) []entry {
 	return entries
 }
 
-// entriesOf finds a file in the records of its directory and of the one above. Say a run has written plots/wait.svg, and
-// "plot --out plots" has drawn it again: each of the two records then has a checksum for it.
+// entriesOf finds a file in the records of its directory and of the one above. Say a run has written plots/wait.svg,
+// and "plot --out plots" has drawn it again: each of the two records then has a checksum for it.
 func (d *directory) entriesOf(name string) (found []entry) {
 	absolute, _ := filepath.Abs(d.path(name)) // without a working directory, nothing can be written either
 	folder, base := path.Dir(name), path.Base(name)

@@ -17,7 +17,8 @@ const (
 	ownerFile = "owner"
 )
 
-// Stage is a hidden directory for drafts of results. It lies in the output directory, so that a rename publishes a file.
+// Stage is a hidden directory for drafts of results. It lies in the output directory, so that a rename publishes a
+// file.
 type Stage struct {
 	// Dir is the output directory. The first draft creates it.
 	Dir string

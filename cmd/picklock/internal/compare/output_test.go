@@ -233,7 +233,8 @@ func TestInterruptKeepsTheTable(t *testing.T) {
 
 func TestInterruptKeepsFinishedCells(t *testing.T) {
 	dir := t.TempDir()
-	for _, written := range []string{dir, filepath.Join(dir, outdir.InterruptedFolder)} { // the second must not replace the first
+	// The second must not replace the first.
+	for _, written := range []string{dir, filepath.Join(dir, outdir.InterruptedFolder)} {
 		table := planned(t, 1, []string{"redis/getset-classic", "zk/polling"}, "long-work", "timeout")
 		ctx, interrupt := context.WithCancel(t.Context())
 		cmd, l, stage := quietCommand(ctx), deaf, &outdir.Stage{Dir: dir}

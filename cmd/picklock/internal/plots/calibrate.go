@@ -79,7 +79,8 @@ func (c *calibrateCommand) run(cmd *cobra.Command, _ []string) error {
 	}
 	kind := profileKind("")
 	if !cmd.Flags().Changed("out") {
-		kind = profileKind(outdir.FreeSuffix(func(suffix string) error { return profileKind(suffix).Check(cli.OutputFolder) }))
+		check := func(suffix string) error { return profileKind(suffix).Check(cli.OutputFolder) }
+		kind = profileKind(outdir.FreeSuffix(check))
 	}
 	folder, err := cli.ResultFolder(cmd, cli.OutputFolder, kind.Check)
 	if err != nil {

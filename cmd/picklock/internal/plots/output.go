@@ -39,7 +39,9 @@ func recognizeFigure(file string, has outdir.Has) bool {
 
 // figureKind is the result of a command that draws one figure.
 func figureKind(name string) outdir.Kind {
-	return outdir.Kind{Name: name, Files: FigureFiles("", name), Shared: []string{CaptionsFile}, Recognize: recognizeFigure}
+	return outdir.Kind{
+		Name: name, Files: FigureFiles("", name), Shared: []string{CaptionsFile}, Recognize: recognizeFigure,
+	}
 }
 
 // plotKind is for plot, which adds its figures to those that are there.
