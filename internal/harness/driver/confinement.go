@@ -10,6 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/confine"
+	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -33,9 +34,13 @@ func serveConfined(t *testing.T, lock impl.Entry) error {
 		running.Store(new(sim.CurrentProxy()))
 		return construct(env, settings)
 	}
-	scratch := t.TempDir() // beside the test's other temporary directories
-	t.Setenv("TMPDIR", scratch)
-	guard.Enforce(confine.NewPolicy(append([]string{filepath.Dir(scratch)}, lock.Writable...), func(a confine.Access) {
+	temporary := os.Getenv(locktest.TemporaryVariable)
+	if temporary == "" { // as under a debugger
+		temporary = t.TempDir()
+		t.Setenv("TMPDIR", temporary)
+		temporary = filepath.Dir(temporary) // it has the test's other temporary directories too
+	}
+	guard.Enforce(confine.NewPolicy(append([]string{temporary}, lock.Writable...), func(a confine.Access) {
 		if process := running.Load(); process != nil {
 			process.Refuse(a.Refusal("Writable"))
 		}

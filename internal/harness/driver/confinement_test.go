@@ -33,11 +33,15 @@ func reach(how, target string) error {
 
 func TestConfined(t *testing.T) {
 	if how := os.Getenv("REACH"); how != "" {
+		target := os.Getenv("TARGET")
+		if how == "prepared" { // before the test is confined
+			how, target = "file", filepath.Join(os.TempDir(), "lock.log")
+		}
 		picklock.Test(t, picklock.Lock{
 			Renews: true, Unconfined: how == "unconfined", Writable: []string{os.Getenv("WRITABLE")},
 			New: func(m *picklock.Machine) (picklock.Mutex, error) {
 				mutex, err := renewing(m)
-				return mutex, errors.Join(err, reach(how, os.Getenv("TARGET")))
+				return mutex, errors.Join(err, reach(how, target))
 			},
 		})
 		return
@@ -61,6 +65,7 @@ func TestConfined(t *testing.T) {
 		{"socket", server.Addr().String(), true},
 		{"file", allowed, false},
 		{"temporary", "", false},
+		{"prepared", "", false},
 		{"unconfined", data, false},
 	} {
 		test := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestConfined$", "-picklock.seeds=1",

@@ -78,7 +78,7 @@ type trial struct {
 	build  *locktest.Self
 	plain  bool
 	inputs *workerInputs
-	// scratch has the workers' t.TempDir, which one that is killed cannot remove.
+	// scratch is the workers' temporary directory.
 	scratch string
 
 	strict   []scenarios.Warning

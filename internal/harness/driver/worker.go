@@ -64,7 +64,7 @@ func (tr *trial) worker(program string) func(context.Context) *exec.Cmd {
 	return func(ctx context.Context) *exec.Cmd {
 		c := locktest.Worker(ctx, program, locktest.StartFolder, []string{tr.lock.Test},
 			slices.Concat(flags, tr.inputs.flags())...)
-		c.Env = append(c.Env, "GOTMPDIR="+tr.scratch)
+		locktest.SetTemporary(c, tr.scratch)
 		if covers {
 			c.WaitDelay = 30 * time.Second // it writes its counters as it exits
 		}

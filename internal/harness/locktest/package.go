@@ -46,6 +46,9 @@ func (p *Package) Open(ctx context.Context, messages io.Writer) error {
 	}
 	var err error
 	p.temporary, err = os.MkdirTemp("", "picklock-")
+	if err == nil {
+		err = os.Mkdir(p.workersTemporary(), 0o700)
+	}
 	if err != nil {
 		return err
 	}
@@ -211,8 +214,19 @@ func (p *Package) Worker(ctx context.Context) *exec.Cmd {
 	}
 	const forEver = "-test.count=1000000000"
 	c := Worker(ctx, p.Program, p.folder, tests, forEver)
-	c.Env = append(c.Env, "GOTMPDIR="+p.temporary) // for t.TempDir, which a worker that is killed cannot remove
+	SetTemporary(c, p.workersTemporary())
 	return c
+}
+
+func (p *Package) workersTemporary() string { return filepath.Join(p.temporary, "tmp") }
+
+// TemporaryVariable names the temporary directory that a worker has been given. Confined code may write there.
+const TemporaryVariable = "PICKLOCK_WORKER_TEMP"
+
+// SetTemporary gives a worker a directory for t.TempDir and os.TempDir. The caller removes it, which a worker that is
+// killed could not do.
+func SetTemporary(worker *exec.Cmd, dir string) {
+	worker.Env = append(worker.Env, "GOTMPDIR="+dir, "TMPDIR="+dir, TemporaryVariable+"="+dir)
 }
 
 // Worker starts a test binary as the worker for the locks of some of its tests.
