@@ -65,9 +65,9 @@ func (r *Result) String() string {
 		quantity.Plural(r.Requests, "request"), quantity.Plural(r.Connections, "connection"))
 }
 
-// Redis asks real Redis servers, one for each that the run had. All their databases must be empty, and are empty
-// again afterwards. An address is a host and a port, or the path of a socket. An error says that a server could not be
-// asked.
+// Redis asks real Redis servers, one for each that the run had. All their databases must be empty, and those that the
+// run uses are emptied afterwards. An address is a host and a port, or the path of a socket. An error says that a
+// server could not be asked.
 func Redis(
 	ctx context.Context, clock clockwork.Clock, addresses []string, exchanges []runner.Exchange,
 ) (*Result, error) {
@@ -96,7 +96,7 @@ func (r *asking) run(ctx context.Context, exchanges []runner.Exchange) error {
 	if err := r.begin(ctx, exchanges); err != nil {
 		return err
 	}
-	defer r.empty(context.WithoutCancel(ctx))
+	defer r.empty(context.WithoutCancel(ctx), exchanges)
 	for i, x := range exchanges {
 		difference, err := r.ask(ctx, x)
 		if err != nil {
@@ -195,12 +195,33 @@ func (r *asking) begin(ctx context.Context, exchanges []runner.Exchange) error {
 	return err
 }
 
-// empty takes away what the run has left.
-func (r *asking) empty(ctx context.Context) {
-	for _, client := range r.watch { // order-free: each is emptied by itself
-		client.FlushAll(ctx)
-		client.ScriptFlush(ctx)
+// empty takes away what the run has left. Other applications may have begun to use the databases that it has not.
+func (r *asking) empty(ctx context.Context, exchanges []runner.Exchange) {
+	for server, client := range r.watch { // order-free: each is emptied by itself
+		conn := client.Conn()
+		for _, database := range databasesOf(exchanges, server) {
+			err := conn.Do(ctx, "SELECT", database).Err()
+			if err == nil || database == "0" { // a node of a Cluster can refuse SELECT
+				conn.FlushDB(ctx)
+			}
+		}
+		conn.ScriptFlush(ctx)
+		_ = conn.Close()
 	}
+}
+
+// databasesOf lists database 0 first, and then those that the run selects on a server.
+func databasesOf(exchanges []runner.Exchange, server string) []string {
+	databases := []string{"0"}
+	for _, x := range exchanges {
+		for _, args := range append([][]string{x.Args}, x.Queued...) {
+			selects := x.Server == server && len(args) == 2 && strings.EqualFold(args[0], "SELECT")
+			if selects && !slices.Contains(databases, args[1]) {
+				databases = append(databases, args[1])
+			}
+		}
+	}
+	return databases
 }
 
 // untold are commands that are not asked again: they are about the connection, or their answer says nothing of a lock.

@@ -114,6 +114,30 @@ func TestRedisWithAnotherDatabase(t *testing.T) {
 	}
 }
 
+// busyClock has another application write while the run is confirmed.
+type busyClock struct {
+	clockwork.Clock
+	write func()
+}
+
+func (c busyClock) Since(t time.Time) time.Duration {
+	c.write()
+	return c.Clock.Since(t)
+}
+
+func TestRedisLeavesUnusedDatabasesAlone(t *testing.T) {
+	server := realserver.NewNetwork(t).Redis()
+	other := redis.NewClient(&redis.Options{Addr: server.Direct, DB: 3})
+	defer other.Close()
+	clock := busyClock{clockwork.NewRealClock(), func() { other.Set(t.Context(), "theirs", 1, 0) }}
+	exchanges := []runner.Exchange{{Server: "redis", Conn: 1, Args: []string{"SET", "report", "ours"}, Reply: "OK"}}
+	_, err := confirm.Redis(t.Context(), clock, []string{server.Direct}, exchanges)
+	keyspace := other.Info(t.Context(), "keyspace").Val()
+	if err != nil || !strings.Contains(keyspace, "db3:") || strings.Contains(keyspace, "db0:") {
+		t.Errorf("got %v, and %s", err, keyspace)
+	}
+}
+
 // lateClock finds that everything comes a second late, as on a machine that is busy.
 type lateClock struct{ clockwork.Clock }
 
