@@ -46,7 +46,7 @@ func readResult(dir string) (*ci.Campaign, error) {
 func (r *reporter) clearCampaign(errOut io.Writer) error {
 	dir := r.shard.Folder(r.out)
 	result, err := readResult(dir)
-	isFinished := err == nil && result.Complete && result.OutOfBudget() == 0 && result.Seeds >= result.AllSeeds
+	isFinished := err == nil && result.Complete && result.OutOfBudget() == 0
 	journal, err := campaign.ReadJournal(dir)
 	if errors.Is(err, campaign.ErrNoJournal) || err == nil && (isFinished || journal.Seeds() == 0) {
 		return resultKind.Remove(dir)

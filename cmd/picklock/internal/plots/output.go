@@ -25,16 +25,19 @@ func FigureFiles(sub string, figures ...string) (files []string) {
 	return files
 }
 
-// recognizeFigure knows the files of a figure by its SVG, and the captions by any SVG beside them.
+// recognizeFigure knows the files of a figure by its SVG and its PNG, since an SVG alone may have been copied among the
+// user's files. It knows the captions by any figure beside them.
 func recognizeFigure(file string, has outdir.Has) bool {
-	svg := strings.TrimSuffix(file, path.Ext(file)) + ".svg"
+	figure := strings.TrimSuffix(file, path.Ext(file))
 	switch path.Base(file) {
 	case SweepPageFile:
 		return has(file, "<title>picklock: ")
 	case CaptionsFile:
-		svg = path.Join(path.Dir(file), "*.svg")
+		figure = path.Join(path.Dir(file), "*")
 	}
-	return has(svg, "Plotinum VG") && has(svg, "font-family:Liberation Sans")
+	svg := figure + ".svg"
+	isOurs := has(svg, "Plotinum VG") && has(svg, "font-family:Liberation Sans")
+	return isOurs && (file == svg || has(figure+".png", "PNG"))
 }
 
 // figureKind is the result of a command that draws one figure.

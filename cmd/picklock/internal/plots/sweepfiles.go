@@ -29,18 +29,25 @@ func (s *sweepCommand) folder(
 		if file := filepath.Join(dir, SweepFile); table != nil && table.Conflicts(file) {
 			return &outdir.ConflictError{File: file, Why: "has other runs"}
 		}
+		if file := filepath.Join(dir, foundFile); s.reads(file) {
+			return &outdir.ConflictError{File: file, Why: "is this sweep's input, and it would replace that"}
+		}
 		return s.kind(dir, totals).Check(dir)
 	})
+}
+
+func (s *sweepCommand) reads(file string) bool {
+	input, _ := os.Stat(s.scenarioWord) // a built-in scenario has no file
+	other, _ := os.Stat(file)
+	return os.SameFile(input, other)
 }
 
 // kind leaves out the scenario if the sweep's input is in its place already, and is the user's. So one can edit a
 // sweep's scenario and run it into the same directory.
 func (s *sweepCommand) kind(dir string, totals *chart.SweepTotals) outdir.Kind {
 	kind := sweepKind(totals)
-	input, _ := os.Stat(s.scenarioWord) // a built-in scenario has no file
-	saved, _ := os.Stat(filepath.Join(dir, scenarios.ScenarioFile))
 	recorded := outdir.Kind{Name: kind.Name, Files: []string{scenarios.ScenarioFile}}
-	if os.SameFile(input, saved) && recorded.Check(dir) != nil {
+	if s.reads(filepath.Join(dir, scenarios.ScenarioFile)) && recorded.Check(dir) != nil {
 		kind.Files = slices.DeleteFunc(kind.Files, func(file string) bool { return file == scenarios.ScenarioFile })
 	}
 	return kind
