@@ -37,7 +37,7 @@ func exampleRun(t testing.TB) Run {
 			return err
 		},
 		Plots: func(dir string, run *Run) error {
-			put(t, filepath.Join(dir, "events.txt"), fmt.Sprintf("%d and %d\n", len(run.Timeline.Events), len(run.Findings)))
+			put(t, filepath.Join(dir, "plots.txt"), fmt.Sprintf("%d and %d\n", len(run.Timeline.Events), len(run.Findings)))
 			return nil
 		},
 	}
@@ -73,7 +73,7 @@ func TestWriteFolder(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := append([]string{".sha256"}, dataFiles...)
-	want = append(want, historyFile, searchFile, "plots/", "plots/events.txt")
+	want = append(want, historyFile, searchFile, "plots/", "plots/plots.txt")
 	want = append(want, replayFile, pageFile, scenarioFile, sequenceFile, diagramFile, storyFile, traceFile, verdictFile)
 	if diff := cmp.Diff(want, tree(t, dir)); diff != "" {
 		t.Errorf("the folder holds other files than it should (-want +got):\n%s", diff)
@@ -83,7 +83,7 @@ func TestWriteFolder(t *testing.T) {
 	}
 	for name, content := range map[string]string{
 		replayFile: run.Replay, scenarioFile: string(run.Scenario), storyFile: run.Story.String(),
-		traceFile: sample.Trace, "plots/events.txt": fmt.Sprintf("%d and %d\n", len(run.Timeline.Events), len(run.Findings)),
+		traceFile: sample.Trace, "plots/plots.txt": fmt.Sprintf("%d and %d\n", len(run.Timeline.Events), len(run.Findings)),
 	} {
 		if got := readFile(t, dir, name); got != content {
 			t.Errorf("%s holds %q, want %q", name, got, content)
@@ -141,7 +141,7 @@ func TestWriteFolderLeavesOutWhatIsNotThere(t *testing.T) {
 	if err := WriteFolder(dir, run); err != nil {
 		t.Fatal(err)
 	}
-	want := append(slices.Clone(dataFiles), historyFile, pageFile, verdictFile)
+	want := slices.Concat([]string{".sha256"}, dataFiles, []string{historyFile, pageFile, verdictFile})
 	if diff := cmp.Diff(want, tree(t, dir)); diff != "" {
 		t.Error(diff)
 	}

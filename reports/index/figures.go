@@ -65,7 +65,8 @@ func (x *Index) figures(folder fs.FS) error {
 		return err
 	}
 	for _, figures := range [][2]string{
-		{plotsFolder, "Plots of runs"}, {"herd", "Server load per handoff"},
+		{plotsFolder, "Plots of runs"},
+		{"herd", "Server load per handoff"},
 		{"strategies", "Seeds needed by each search strategy"},
 	} {
 		for _, name := range names {

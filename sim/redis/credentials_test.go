@@ -7,8 +7,8 @@ import (
 
 func TestWithoutCredentials(t *testing.T) {
 	for request, want := range map[string]string{
-		"auth secret":                             "auth X",
-		"AUTH app secret":                         "AUTH X X",
+		"auth secret":     "auth X",
+		"AUTH app secret": "AUTH X X",
 		"hello 3 auth app secret setname billing": "hello 3 auth X X setname billing",
 		"HELLO 3 AUTH secret":                     "HELLO 3 AUTH X",
 		"MIGRATE h 1 k 0 5 AUTH secret KEYS a":    "MIGRATE h 1 k 0 5 AUTH X KEYS a",

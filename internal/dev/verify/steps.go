@@ -217,7 +217,7 @@ func isTraced(trace []sim.Entry, e *evidence.Entry) error {
 	return nil
 }
 
-// asks reports whether a message has the request. The trace gives a pipeline as quoted bytes.
+// asks reports whether a message has the request. The trace joins those of a pipeline with semicolons.
 func asks(text string, e *evidence.Entry) bool {
 	return strings.Contains("; "+text, "; "+e.Args[0]) && has(text, e.Args)
 }
