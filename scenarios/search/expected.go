@@ -10,6 +10,8 @@ import (
 // expectation is the text of Events, split into what happened and what the checkers made of it.
 type expectation struct {
 	events, patterns []string
+	// faults are the events that inject one, without their times.
+	faults []string
 	// result has each violation, or else nothingViolated.
 	result []string
 }
@@ -29,6 +31,9 @@ func expectationOf(text string) (e expectation) {
 			e.patterns = append(e.patterns, words[0]+" "+words[2])
 		default:
 			e.events = append(e.events, line)
+			if _, fault, injects := strings.Cut(line, " fault: "); injects {
+				e.faults = append(e.faults, fault)
+			}
 		}
 	}
 	return e
@@ -38,11 +43,27 @@ func subset(some, all []string) bool {
 	return !slices.ContainsFunc(some, func(s string) bool { return !slices.Contains(all, s) })
 }
 
-// HasResult reports whether a run, as Play returns it, has the result that the script records: all its violations, or
-// none. A newer checker may find further violations in a run that was already recorded as violating.
+// HasResult reports whether a run, as Play returns it, has the result that the script records.
 func (s *Script) HasResult(events string) bool {
-	want := expectationOf(s.Expected).result
-	return len(want) > 0 && subset(want, expectationOf(events).result)
+	return len(expectationOf(s.Expected).result) > 0 && s.otherResult(events) == ""
+}
+
+// otherResult says how the result of a run differs from the script's; "" if it does not. In the same events, a newer
+// checker may find further violations. In other events, they can be a new bug.
+func (s *Script) otherResult(events string) string {
+	want, got := expectationOf(s.Expected), expectationOf(events)
+	isClean := slices.Contains(want.result, nothingViolated)
+	switch {
+	case isClean && !subset(want.result, got.result):
+		return "the script records no violation, and the run has one"
+	case !subset(want.result, got.result):
+		return "a recorded violation no longer occurs"
+	case !subset(got.result, want.result) && !slices.Equal(want.events, got.events):
+		return "the run has a further violation"
+	case isClean && !subset(want.faults, got.faults):
+		return "a fault of the script is no longer injected, so the run does not test it"
+	}
+	return ""
 }
 
 // Matches reports whether the run also has the script's events and bug patterns. Spacing does not matter.
@@ -54,15 +75,13 @@ func (s *Script) Matches(events string) bool {
 // Difference says where a run first differs from the script, and what has become of its result.
 func (s *Script) Difference(events string) string {
 	difference := firstDifference(s.Expected, events)
-	switch want := expectationOf(s.Expected).result; {
+	switch {
+	case len(expectationOf(s.Expected).result) == 0:
+		return difference
 	case s.HasResult(events):
 		return "the result is as the script says, but " + difference
-	case len(want) == 0:
-		return difference
-	case slices.Contains(want, nothingViolated):
-		return difference + "; the script records no violation, and the run has one"
 	}
-	return difference + "; a recorded violation no longer occurs"
+	return difference + "; " + s.otherResult(events)
 }
 
 func firstDifference(expected, events string) string {
