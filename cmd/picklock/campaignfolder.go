@@ -19,7 +19,8 @@ import (
 )
 
 var resultKind = outdir.Kind{
-	Name: "result", Files: []string{index.ResultFile}, Recognize: outdir.ByMainFile(index.ResultFile, `-result/1"`),
+	Name: "result", Files: []string{index.ResultFile}, Volatile: true,
+	Recognize: outdir.ByMainFile(index.ResultFile, `-result/1"`),
 }
 
 // outFolder is the output directory of a campaign. Without --out, the index can take another name by itself.

@@ -16,10 +16,11 @@ const journalMark = `-campaign/`
 // The two files of a journal are two results, since the document is replaced while the other file grows.
 var (
 	documentKind = outdir.Kind{
-		Name: "campaign", Files: []string{journalFile}, Recognize: outdir.ByMainFile(journalFile, journalMark),
+		Name: "campaign", Files: []string{journalFile}, Volatile: true,
+		Recognize: outdir.ByMainFile(journalFile, journalMark),
 	}
 	resultsKind = outdir.Kind{
-		Name: "journal", Files: []string{resultsFile}, Grows: true,
+		Name: "journal", Files: []string{resultsFile}, Volatile: true,
 		Recognize: func(_ string, has outdir.Has) bool {
 			return has(journalFile, journalMark) || has(resultsFile, `{"row":`)
 		},

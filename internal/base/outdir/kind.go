@@ -28,8 +28,10 @@ type Kind struct {
 	// Shared are further files, which are written one at a time, as a figure is when it is drawn again. They can replace
 	// a file of any result and be replaced by one, and are never removed.
 	Shared []string
-	// Grows says that picklock changes the files after it has published them, so their checksums say nothing.
-	Grows bool
+	// Volatile says that the files are no documents to edit, and that picklock changes them without a record: a journal
+	// grows, and an earlier release may write a campaign into the same directory. Recognize then decides for a file
+	// whose checksum differs.
+	Volatile bool
 	// Recognize reports whether picklock wrote a file that has no record: an earlier release kept none, or a copy has
 	// left out hidden files. It decides by the result's main file.
 	Recognize func(file string, has Has) bool
@@ -116,7 +118,7 @@ func (k Kind) ownerOf(d *directory, name string) (string, error) {
 	if len(entries) == 0 && (k.Recognize == nil || !k.Recognize(name, d.has)) {
 		return "", foreign
 	}
-	if len(entries) == 0 || k.Grows && entries[0].owner == k.Name {
+	if len(entries) == 0 {
 		return k.Name, nil
 	}
 	sum, err := sumOf(d.path(name))
@@ -124,6 +126,9 @@ func (k Kind) ownerOf(d *directory, name string) (string, error) {
 		return "", disk.Plain(err)
 	}
 	i := slices.IndexFunc(entries, func(e entry) bool { return e.sum == sum })
+	if i < 0 && k.Volatile && k.Recognize(name, d.contains) {
+		return k.Name, nil
+	}
 	if i < 0 {
 		return "", &ConflictError{d.path(name), "has been edited"}
 	}

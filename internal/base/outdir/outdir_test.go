@@ -107,6 +107,16 @@ func TestUnrecordedResultIsKnownByItsMainFile(t *testing.T) {
 	expect(t, dir, files{"main.csv": "new", "plots/mine.svg": "mine"})
 }
 
+func TestVolatileFileIsKnownByItsContent(t *testing.T) {
+	dir, volatile := t.TempDir(), table
+	volatile.Volatile = true
+	must(t, write(volatile, dir, files{"main.csv": "ours"}), put(dir, files{"main.csv": "ours, and more"}),
+		write(volatile, dir, files{"main.csv": "ours again"}), put(dir, files{"main.csv": "mine"}))
+	if volatile.Check(dir) == nil {
+		t.Error("the user's file can be replaced")
+	}
+}
+
 func TestSharedFiles(t *testing.T) {
 	dir := t.TempDir()
 	plots := filepath.Join(dir, "plots")

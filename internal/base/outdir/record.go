@@ -160,13 +160,15 @@ func (d *directory) entriesOf(name string) (found []entry) {
 
 func (d *directory) has(pattern, text string) bool {
 	names, _ := d.find([]string{pattern}) // what cannot be read is not recognized
-	return slices.ContainsFunc(names, func(name string) bool { return d.isUnrecordedWith(name, text) })
+	return slices.ContainsFunc(names, func(name string) bool {
+		return len(d.entriesOf(name)) == 0 && d.contains(name, text)
+	})
 }
 
-func (d *directory) isUnrecordedWith(name, text string) bool {
+func (d *directory) contains(name, text string) bool {
 	const start = 64 << 10
 	info, err := os.Lstat(d.path(name))
-	if err != nil || !info.Mode().IsRegular() || len(d.entriesOf(name)) > 0 {
+	if err != nil || !info.Mode().IsRegular() {
 		return false
 	}
 	file, err := os.Open(d.path(name))
