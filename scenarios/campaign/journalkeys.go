@@ -1,7 +1,8 @@
 package campaign
 
 // The reader of journals refuses unknown keys, so this file lists those that are no longer written. Their values are
-// dropped: none of them holds a result.
+// dropped: none of them holds a result. Without "sparing", a seed that is run again can have another trace, and then
+// says that it does not show its violation.
 
 type storedDocument struct {
 	journalDocument

@@ -1,4 +1,4 @@
-// Package upgrade holds everything that readers need to know about earlier releases. Readers pass names through it and
+// Package upgrade holds what several readers need to know about earlier releases. Readers pass names through it and
 // then deal with current names only. Stored files are never altered. See docs/reference/limits.md.
 package upgrade
 
