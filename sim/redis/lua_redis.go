@@ -1,6 +1,7 @@
 package redis
 
 import (
+	"slices"
 	"strings"
 
 	lua "github.com/yuin/gopher-lua"
@@ -20,6 +21,9 @@ const (
 	errScriptNoArgs  = "ERR Please specify at least one argument for this redis lib call"
 	errScriptArgType = "ERR Lua redis lib command arguments must be strings or integers"
 )
+
+// mayReplicate are commands that change no data, and still count as writes in a read-only script.
+var mayReplicate = []string{"publish", "spublish", "pfcount"}
 
 var valkeyWording = strings.NewReplacer("This Redis", "This Valkey", "Redis ", "", "Lua redis lib c", "C",
 	"redis lib ", "")
@@ -97,7 +101,7 @@ func (in *interpreter) request(L *lua.LState) (cmd *command, words []string, ref
 		refusal = errScriptArity
 	case cmd.is(flagNoScript), cmd.is(flagBlocks) && !in.version.has(702, 702):
 		refusal = errScriptDenied
-	case in.readOnly && cmd.is(flagWrite):
+	case in.readOnly && (cmd.is(flagWrite) || slices.Contains(mayReplicate, cmd.name)):
 		refusal = errScriptWrites
 	case cmd.is(flagWrite) && in.server.follows():
 		refusal = in.caller.cannotServe(errReadOnly)
