@@ -7,10 +7,7 @@ import (
 
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/lexer"
-	"github.com/goccy/go-yaml/parser"
 	"github.com/goccy/go-yaml/token"
-
-	"github.com/picklock-dev/picklock/internal/base/textfile"
 )
 
 // orphansHeading precedes the comments whose entries are gone.
@@ -20,7 +17,7 @@ const orphansHeading = "# Comments on entries that were removed:"
 // A comment follows its entry, which the values of the identifying keys tell from others. If the entry is gone, the
 // comment moves to the end.
 func KeepComments(old, next string, identifying ...string) (string, error) {
-	before, err := readOutline(textfile.Clean(old))
+	before, err := readOutline(cleaned(old))
 	if err != nil {
 		return "", err
 	}
@@ -98,17 +95,16 @@ func readOutline(text string) (*outline, error) {
 		c.isTrailing = strings.TrimSpace(lines[min(c.line, len(lines))-1]) != c.text
 		o.comments = append(o.comments, c)
 	}
-	file, err := parser.ParseBytes([]byte(text), 0)
+	var whole Value
+	err := Decode([]byte(text), &whole, "a baseline")
 	if err != nil {
 		return nil, fmt.Errorf("its comments cannot be kept: %w", err)
 	}
-	for _, doc := range file.Docs {
-		for _, list := range pairsOf(doc.Body) {
-			name := list.Key.GetToken()
-			o.places = append(o.places, place{line: name.Position.Line, list: name.Value})
-			if entries, isList := list.Value.(*ast.SequenceNode); isList {
-				o.addEntries(name.Value, entries)
-			}
+	for _, list := range pairsOf(whole.node) {
+		name := list.Key.GetToken()
+		o.places = append(o.places, place{line: name.Position.Line, list: name.Value})
+		if entries, isList := list.Value.(*ast.SequenceNode); isList {
+			o.addEntries(name.Value, entries)
 		}
 	}
 	return o, nil

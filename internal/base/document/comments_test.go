@@ -1,6 +1,7 @@
 package document
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
@@ -54,11 +55,29 @@ known: []
 `,
 		},
 	} {
-		for _, old := range []string{test.old, strings.ReplaceAll(test.old, "\n", "\r\n"), test.want} {
+		pasted := strings.NewReplacer("\n", "\r\n", "seeds: ", "seeds:\u00a0").Replace(test.old)
+		for _, old := range []string{test.old, pasted, test.want} {
 			got, err := KeepComments(old, next, "name")
 			if diff := cmp.Diff(test.want, got); err != nil || diff != "" {
 				t.Errorf("%s: %v (-want +got):\n%s", name, err, diff)
 			}
 		}
 	}
+}
+
+// FuzzKeepComments checks that comments never change what the next version says.
+func FuzzKeepComments(f *testing.F) {
+	const next = "defects:\n  - name: a\n    seeds: 9\nknown: []\n"
+	f.Add("# top\ndefects: # list\n  # entry\n  - name: a # key\n  - {name: b} # gone\n# end\n")
+	f.Fuzz(func(t *testing.T, old string) {
+		merged, err := KeepComments(old, next, "name")
+		if err != nil {
+			return
+		}
+		var want, got any
+		err = errors.Join(Decode([]byte(next), &want, "it"), Decode([]byte(merged), &got, "it"))
+		if diff := cmp.Diff(want, got); err != nil || diff != "" {
+			t.Errorf("%q: %v\n%s", merged, err, diff)
+		}
+	})
 }

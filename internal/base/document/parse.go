@@ -23,12 +23,17 @@ const (
 // pastedSpace matches where text copied from a web page has no-break spaces: in the indentation and after a key.
 var pastedSpace = regexp.MustCompile(`(?m)^[- \x{a0}]*(?:[\w/!-]+:[ \x{a0}]*)?`)
 
-// parse returns the file's only document with its aliases resolved, or nil if it is empty.
-func parse(source []byte) (ast.Node, error) {
-	text := textfile.Clean(string(source))
+func cleaned(text string) string {
+	text = textfile.Clean(text)
 	if strings.Contains(text, "\u00a0") {
 		text = pastedSpace.ReplaceAllStringFunc(text, strings.NewReplacer("\u00a0", " ").Replace)
 	}
+	return text
+}
+
+// parse returns the file's only document with its aliases resolved, or nil if it is empty.
+func parse(source []byte) (ast.Node, error) {
+	text := cleaned(string(source))
 	tokens := lexer.Tokenize(text)
 	if err := checkStructure(tokens); err != nil {
 		return nil, err
