@@ -12,7 +12,7 @@ func TestScriptMatches(t *testing.T) {
 		"spacing":           {"1.000ms\tc1 acquire\n\n" + clean, event + clean, true, true},
 		"further violation": {event + overlap, event + overlap + "linearizability violated: illegal-acquire\n", true, true},
 		"other event":       {event + overlap, "2.000ms c1 acquire\n" + overlap, true, false},
-		"new bug":           {event + overlap, "2.000ms c1 acquire\n" + overlap + "release violated: holder-refused\n", false, false},
+		"new bug":           {event + overlap, overlap + "release violated: holder-refused\n", false, false},
 		"later fault":       {"1.000ms" + fault + clean, "2.000ms" + fault + clean, true, false},
 		"fault is gone":     {"1.000ms" + fault + clean, event + clean, false, false},
 		"needless fault":    {"1.000ms" + fault + overlap, event + overlap, true, false},
