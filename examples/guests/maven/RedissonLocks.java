@@ -40,7 +40,7 @@ public class RedissonLocks {
     /** The watchdog renews it. */
     @Options(lease = LEASE, renews = true, reentrant = true, known = {
         @Known(name = "stuck/leaked/renewed", seeds = 31, reason = INTERRUPTED),
-        @Known(name = "overlap/unrenewed/stopped", seeds = 1, reason = STALE_RENEWAL)})
+        @Known(name = "overlap/unrenewed/too-late", seeds = 1, reason = STALE_RENEWAL)})
     public static class Watched implements Lock {
         final RLock mutex;
 
@@ -68,7 +68,7 @@ public class RedissonLocks {
         @Known(name = "stuck/leaked/crash", seeds = 20, reason = QUEUED),
         @Known(name = "stuck/leaked/lost-reply", seeds = 5, reason = QUEUED),
         @Known(name = "stuck/leaked/abandoned", seeds = 3, reason = QUEUED),
-        @Known(name = "overlap/unrenewed/stopped", seeds = 1, reason = STALE_RENEWAL)})
+        @Known(name = "overlap/unrenewed/too-late", seeds = 1, reason = STALE_RENEWAL)})
     public static class Fair extends Watched {
         public Fair(Machine m) {
             super(connect(m).getFairLock(m.key()));
@@ -76,14 +76,15 @@ public class RedissonLocks {
     }
 
     @Options(lease = LEASE, renews = true, reentrant = true, readWrite = true, known = {
-        @Known(name = "stuck/asleep/no-retry", seeds = 32, reason = ADDED_TTL),
-        @Known(name = "stuck/asleep/notified", seeds = 2, reason = NOT_PARKED),
-        @Known(name = "stuck/leaked/renewed", seeds = 27, reason = INTERRUPTED),
-        @Known(name = "stuck/leaked/lost-reply", seeds = 13, reason = INTERRUPTED),
+        @Known(name = "stuck/asleep/no-retry", seeds = 31, reason = ADDED_TTL),
+        @Known(name = "stuck/asleep/notified", seeds = 1, reason = NOT_PARKED),
+        @Known(name = "stuck/leaked/renewed", seeds = 35, reason = INTERRUPTED),
+        @Known(name = "stuck/leaked/lost-reply", seeds = 1, reason = INTERRUPTED),
         @Known(name = "stuck/leaked/failed-release", seeds = 3, reason = INTERRUPTED),
         @Known(name = "stuck/leaked/release", seeds = 3, reason = INTERRUPTED),
-        @Known(name = "stuck/leaked/abandoned", seeds = 1, reason = INTERRUPTED),
-        @Known(name = "overlap/unrenewed/stopped", seeds = 1, reason = STALE_RENEWAL)})
+        @Known(name = "stuck/leaked/abandoned", seeds = 10, reason = INTERRUPTED),
+        @Known(name = "stuck/unknown/pending", seeds = 1, reason = INTERRUPTED),
+        @Known(name = "overlap/unrenewed/too-late", seeds = 1, reason = STALE_RENEWAL)})
     public static class ReadWrite extends Watched {
         private final RLock shared;
 
