@@ -104,13 +104,12 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 	if w.findsSlot {
 		_, w.run.answered = w.cluster.FirstWrite()
 	}
-	changed := e.Changed()
 	w.noteOrigin(machine, server, e)
 	if w.run.policy.ownKeys && w.meetsLock(e) {
 		w.run.noteLockRequest(w.run.recorder.clients[e.Conn])
 	}
 	checks := w.run.recorder.history.Header.Checks
-	if !changed && !countsToZero(e) {
+	if !e.Changed() {
 		if !*w.wrote && readsConnections(e) {
 			checks.Effects = false // the lock may be a subscription or a connection's name, which no write shows
 		}
@@ -119,7 +118,7 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 	*w.wrote, checks.Effects = true, true
 	w.run.world.Changed()
 	demoted := w.groups != nil && machine != w.machines[server] && !slices.Contains(w.elsewhere, machine)
-	if changed && demoted {
+	if demoted {
 		w.unreplicated(server) // what a demoted primary grants is worth nothing
 	}
 	r, f := w.run.recorder, &w.run.footprint
@@ -128,9 +127,8 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 	}
 	request, effect := r.log.Arrived(e.Conn), w.effect(machine, server, e)
 	by, call := r.clients[e.Conn], request.Call
-	if effect.Demoted = demoted; changed {
-		w.date(server, effect, request)
-	}
+	effect.Demoted = demoted
+	w.date(server, effect, request)
 	w.addOwnership(machine, server, e, effect)
 	fact := history.Event{
 		Process: history.ProcessServer, Type: history.Info, F: history.Request, Key: r.lock,
@@ -139,7 +137,7 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 	}
 	switch {
 	case call != nil:
-		if request.Place > 0 && changed {
+		if request.Place > 0 {
 			call.Winner = request.Place
 		}
 		call = cmp.Or(request.Sender, call) // the rules for jobs pass over a write without a call
@@ -199,13 +197,6 @@ func missingFrom(collection, members []string) string {
 		}
 	}
 	return strings.Join(missing, " ")
-}
-
-// countsToZero reports whether a command has changed a number although its reply is 0. The triggers and deadlines of
-// released seeds do not count that as a write.
-func countsToZero(e redis.Executed) bool {
-	return string(e.Raw) == ":0\r\n" &&
-		slices.Contains([]string{"INCR", "INCRBY", "DECR", "DECRBY", "HINCRBY", "SETBIT"}, strings.ToUpper(e.Args[0]))
 }
 
 // readsConnections reports whether a command's reply tells of other clients' subscriptions or names.

@@ -1,7 +1,9 @@
 package redis
 
 import (
+	"cmp"
 	"math"
+	"math/rand/v2"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,8 +24,9 @@ type waiter struct {
 	serve func(c *conn, key string)
 	// onTimeout answers when the time is over.
 	onTimeout func(c *conn)
-	copies    int64  // of WAIT: how many replicas have to have heard
-	cancel    func() // the timer, nil without one
+	copies    int64         // of WAIT: how many replicas have to have heard
+	due       time.Duration // when the timeout has passed, by config.elapsed
+	cancel    func()        // the timer, nil without one
 }
 
 func (w *waiter) canServe(k keyOf) bool {
@@ -58,11 +61,47 @@ func (c *conn) wait(w *waiter, timeout time.Duration) {
 		s.config.onBlock(c.id, names)
 	}
 	if timeout > 0 && s.config.after != nil {
-		w.cancel = s.config.after(timeout, func() {
+		// Redis counts whole milliseconds, and the last one has to be over.
+		now := s.config.elapsed()
+		w.due = now.Truncate(time.Millisecond) + timeout + time.Millisecond
+		w.cancel = s.config.after(s.nextCron(w.due)-now, func() {
 			s.tick()
-			s.finish(w, w.onTimeout)
+			s.timeOut(max(s.config.elapsed(), w.due))
 			s.settle()
 		})
+	}
+}
+
+// cronPeriod is how often the event loop of an idle Redis wakes, with the default hz 10.
+const cronPeriod = 100 * time.Millisecond
+
+// nextCron is the first time, from at on, at which an idle event loop wakes. The seed decides the phase.
+func (s *server) nextCron(at time.Duration) time.Duration {
+	phase := time.Duration(rand.NewPCG(s.config.seed, 0xc404).Uint64() % uint64(cronPeriod))
+	return at + (phase-at%cronPeriod+cronPeriod)%cronPeriod
+}
+
+// endIteration times out the overdue waiters after the event loop has served a connection. Redis has no timer for a
+// blocked client, so a BLPOP of 10 ms ends with the first request after that, or else with the next cron.
+func (c *conn) endIteration() {
+	if s := c.server; len(s.blocked) > 0 && c.port != nil && s.config.after != nil {
+		s.timeOut(s.config.elapsed())
+	}
+}
+
+// timeOut ends the waits that are due, the earliest first.
+func (s *server) timeOut(now time.Duration) {
+	var overdue []*waiter
+	for _, w := range s.blocked {
+		if w.cancel != nil && w.due <= now {
+			overdue = append(overdue, w)
+		}
+	}
+	slices.SortStableFunc(overdue, func(a, b *waiter) int { return cmp.Compare(a.due, b.due) })
+	for _, w := range overdue {
+		if w.conn.waiting == w { // a fault that an earlier reply triggers can close the connection
+			s.finish(w, w.onTimeout)
+		}
 	}
 }
 
@@ -145,8 +184,8 @@ func (c *conn) blockOn(names []string, w waiter, timeout time.Duration, whenDeni
 	c.wait(&w, timeout)
 }
 
-// maxMillis is the longest time-out that a time.Duration can hold: 292 years.
-const maxMillis = math.MaxInt64 / 1_000_000
+// maxMillis bounds a timeout at 146 years, so that its end fits a time.Duration.
+const maxMillis = math.MaxInt64 / 2_000_000
 
 // parseTimeout reads a time-out in seconds with a fraction. Redis rounds it up to milliseconds.
 func (c *conn) parseTimeout(text string) (timeout time.Duration, ok bool) {

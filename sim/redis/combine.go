@@ -99,9 +99,7 @@ func stored(build producer) handler {
 // discard deletes the destination of an empty result.
 func (r *request) discard(key string) {
 	r.event("del")
-	// The triggers of released seeds do not count this as a write of ZINTERSTORE or ZUNIONSTORE.
-	released := indexOf([]string{"ZINTERSTORE", "ZUNIONSTORE"}, r.args[0]) >= 0
-	r.effect = either(r.database().Del(key) && !released, changed, unchanged)
+	r.effect = either(r.database().Del(key), changed, unchanged)
 }
 
 // listedSet makes a command that answers with the members of a set.

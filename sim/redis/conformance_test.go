@@ -39,6 +39,7 @@ type simulated struct {
 	conns  map[int]*conn
 	ports  map[int]*recorder
 	timers []*fakeTimer
+	passed time.Duration // on the monotonic clock
 }
 
 // fakeTimer is a time-out of a blocking command. It is over when somebody waits for the command's reply.
@@ -54,6 +55,7 @@ func newSimulated(config config) *simulated {
 		s.timers = append(s.timers, timer)
 		return func() { s.timers = slices.DeleteFunc(s.timers, func(t *fakeTimer) bool { return t == timer }) }
 	}
+	config.elapsed = func() time.Duration { return s.passed }
 	s.server = newServer(config)
 	return s
 }

@@ -80,6 +80,7 @@ func (c *conn) Command(args []string) (reply any, raw []byte, later bool) {
 	c.execute(args)
 	raw, later = c.out, c.waiting != nil
 	c.out = nil // others may go on now, and none of them writes into this buffer
+	c.endIteration()
 	c.server.settle()
 	c.out = raw
 	if later {
@@ -109,6 +110,7 @@ func (c *conn) Bytes(p []byte) {
 	c.input = p
 	c.serveInput()
 	c.input = slices.Clone(c.input) // the caller uses its slice again
+	c.endIteration()
 	c.server.settle()
 }
 
@@ -134,6 +136,7 @@ func (c *conn) serveInput() {
 func (c *conn) Closed() {
 	if !c.gone {
 		c.forget()
+		c.endIteration()
 		c.server.settle()
 	}
 }

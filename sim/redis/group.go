@@ -140,7 +140,7 @@ func (m *Machine) join() {
 	if m.primary == nil {
 		return
 	}
-	l := &source{address: m.primary.address, primary: m.primary.server, port: silent{}}
+	l := &source{address: m.primary.address, port: silent{}}
 	l.closed = func() {
 		again := func() {
 			if m.replication.source == l {

@@ -90,7 +90,7 @@ func TestFailOverLosesWhatTheReplicaHasNotHeard(t *testing.T) {
 		"redis [WAIT 2 1000]: 2 <nil>",
 		"redis [SET lost 1]: OK <nil>",
 		"redis [WAIT 1 100]: 0 <nil>",
-		"replica1 has not heard of the last 100ms",
+		"replica1 has not heard of the last 180ms", // WAIT has ended at the next cron,
 		"redis [MGET kept lost]: [1 <nil>] <nil>",
 		"redis [SET new 1]: OK <nil>",
 		"10.0.0.1 [MGET kept lost new]: [1 <nil> 1] <nil>",

@@ -91,8 +91,7 @@ func info(c *conn, args []string) {
 	}
 	s := c.server
 	values := s.infoValues()
-	// ioredis waits for as long as a plain INFO says that the server is loading, which would change released traces.
-	values["loading"] = either(s.under(Loading) && len(args) > 1, 1, 0)
+	values["loading"] = either(s.under(Loading), 1, 0)
 	var sections []string
 	for _, section := range infoSections {
 		if len(args) == 1 || wants(section.title) || slices.ContainsFunc(whole, wants) {

@@ -70,5 +70,5 @@ func TestInfoFollowsTheServer(t *testing.T) {
 
 	b.server.pressure.conditions[Loading]++
 	check("INFO persistence", "Persistence.loading", "1")
-	check("INFO", "Persistence.loading", "0")
+	check("INFO", "Persistence.loading", "1")
 }

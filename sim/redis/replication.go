@@ -107,7 +107,7 @@ func psync(c *conn, args []string) {
 func (s *server) snapshot() []byte {
 	dump := s.dump()
 	begin := s.replication.offset - int64(len(dump)) // so that who has taken all of it is where the stream is
-	return append(fmt.Appendf(nil, "+FULLRESYNC %s %d\r\n", strings.Repeat("0", 40), begin), dump...)
+	return append(fmt.Appendf(nil, "+FULLRESYNC %s %d\r\n", s.replicationID(), begin), dump...)
 }
 
 // replconf is REPLCONF: a replica says how far it has heard.
@@ -201,8 +201,6 @@ type source struct {
 	closed func()
 	// address is the primary's, as ROLE tells it.
 	address string
-	// primary gives the replication ID. It is not in the stream, whose bytes are part of the hashes of saved runs.
-	primary *server
 }
 
 // state is how ROLE tells where the replica is with its connection.
@@ -285,12 +283,12 @@ func (l *source) begins() bool {
 	if n == 0 || err != nil {
 		return false
 	}
-	words := strings.Fields(string(line))
+	words := strings.Fields(string(line)) // +FULLRESYNC id offset
 	l.input = l.input[n:]
 	l.server.replication.offset, _ = parseInteger(words[len(words)-1])
 	l.synced, l.server.replication.joined, l.server.libraries = true, true, nil
 	life := &l.server.life
-	life.replicationID, life.formerReplicationID, life.hasBacklog = l.primary.replicationID(), "", true
+	life.replicationID, life.formerReplicationID, life.hasBacklog = words[1], "", true
 	return true
 }
 

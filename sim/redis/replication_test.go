@@ -47,7 +47,7 @@ func newSimulatedPair(now, ofReplica func() time.Time) *simulatedPair {
 		s.server.replicate(func() time.Duration { return 0 })
 	}
 	there, back := &wire{}, &wire{}
-	replica := &source{port: there, address: "127.0.0.1", primary: one.server, closed: func() {}}
+	replica := &source{port: there, address: "127.0.0.1", closed: func() {}}
 	conn := one.server.connect(1<<20, back)
 	conn.address = "127.0.0.1"
 	there.to, back.to = conn.Bytes, replica.Bytes

@@ -3,6 +3,7 @@ package redis
 import (
 	"bufio"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -20,7 +21,9 @@ type config struct {
 	now func() time.Time
 	// after calls f once the duration has passed on the machine, unless cancelled before. It serves the time-outs of
 	// blocking commands; without it they wait for ever.
-	after         func(d time.Duration, f func()) (cancel func())
+	after func(d time.Duration, f func()) (cancel func())
+	// elapsed reads the monotonic clock that after follows.
+	elapsed       func() time.Duration
 	seed          uint64 // decides what the random commands take
 	onCommand     func(Executed)
 	onBlock       func(conn uint64, keys []string)
@@ -80,7 +83,7 @@ func (e Executed) Changed() bool {
 	case "$-1", "*-1", "_":
 		return cmd.name == "getset"
 	case ":0":
-		return cmd.name == "hset"
+		return slices.Contains([]string{"hset", "incr", "incrby", "decr", "decrby", "hincrby"}, cmd.name)
 	}
 	return e.Raw[0] != '-'
 }
@@ -313,10 +316,10 @@ func (s *server) PeekHash(key string) (value string, ttl time.Duration, ok bool)
 // left is for how long a key of database 0 lives, -1 for one that does not expire, and whether it lives now.
 func (s *server) left(key string) (ttl time.Duration, lives bool) {
 	deadline, expires := s.deadline(s.db(0), key)
-	now := s.config.now().UnixMilli() // also where it is of no use: each reading counts
 	if !expires {
 		return -1, true
 	}
+	now := s.config.now().UnixMilli()
 	return time.Duration(deadline-now) * time.Millisecond, now <= deadline
 }
 

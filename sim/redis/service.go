@@ -59,8 +59,9 @@ func NewMachine(w *sim.World, options Options) *Machine {
 	})
 	m.expiries, m.rejoins = m.node.NewRoutine(expiryCycle), m.node.NewRoutine(time.Second)
 	m.server = takeServer(config{
-		now: m.node.Wall, after: m.node.After, seed: options.Seed, onCommand: options.OnCommand,
-		onBlock: options.OnBlock, onUnsupported: options.OnUnsupported, version: options.Version,
+		now: m.node.Wall, after: m.node.After, elapsed: m.node.Monotonic, seed: options.Seed,
+		onCommand: options.OnCommand, onBlock: options.OnBlock, onUnsupported: options.OnUnsupported,
+		version: options.Version,
 	})
 	m.machine, m.address = m, options.Name
 	return m

@@ -122,17 +122,34 @@ func set(c *conn, args []string) {
 		}
 		return
 	}
-	if o.expiry == "KEEPTTL" {
+	switch {
+	case o.isTimed:
+		c.putUntil(key, value, deadline)
+	case o.expiry == "KEEPTTL":
 		putKeeping(db, key, value)
-	} else {
+	default:
 		put(db, key, value)
-	}
-	if c.event("set"); o.isTimed {
-		c.event("expire")
-		c.server.setDeadline(db, key, deadline)
 	}
 	if o.get == "" {
 		c.writeOK()
+	}
+}
+
+// putUntil is put with a deadline. If that has passed, Redis 7.0 writes the key and lets it expire, while later servers
+// only delete the old value.
+func (c *conn) putUntil(key, value string, deadline int64) {
+	s, db := c.server, c.database()
+	if deadline <= s.clock.millis && c.version().since(808, 800) && !s.follows() {
+		c.effect = either(db.Exists(key), changed, unchanged)
+		c.expireNow(key)
+		return
+	}
+	put(db, key, value)
+	c.event("set")
+	c.event("expire")
+	s.setDeadline(db, key, deadline)
+	if !db.Exists(key) {
+		c.event("expired")
 	}
 }
 

@@ -314,6 +314,6 @@ func TestQueueInAWorld(t *testing.T) {
 	wantNotes(t, got, []string{
 		`c3 12s: "*2\r\n$5\r\nqueue\r\n$1\r\nb\r\n"`,
 		`c2 20s: "*2\r\n$5\r\nqueue\r\n$1\r\na\r\n"`,
-		`c4 30.3s: "*-1\r\n"`,
+		`c4 30.4s: "*-1\r\n"`,
 	})
 }

@@ -7,9 +7,6 @@ import (
 	"time"
 )
 
-// unreportedZeros are the commands whose reply 0 has never counted as a change, and on which released seeds depend.
-var unreportedZeros = strings.Fields("INCR INCRBY DECR DECRBY HINCRBY ZINTERSTORE ZUNIONSTORE")
-
 // TestWritesAreRecorded sends random requests. Whatever one changes must be reported as a change of keys that it names,
 // abort a transaction that watches them, reach the replica, and survive a rollback that loses nothing.
 func TestWritesAreRecorded(t *testing.T) {
@@ -34,10 +31,9 @@ func TestWritesAreRecorded(t *testing.T) {
 			p.send(1, args)
 			p.receive(1)
 			after := states(primary)
-			asReleased := string(last.Raw) == ":0\r\n" && slices.Contains(unreportedZeros, args[0])
 			for _, key := range slices.Compact(slices.Sorted(slices.Values(append(sortedKeys(before), sortedKeys(after)...)))) {
 				if w := watchers[key]; before[key] != after[key] &&
-					(w == nil || !w.watchedChanged() || !last.Changed() && !asReleased) {
+					(w == nil || !w.watchedChanged() || !last.Changed()) {
 					t.Fatalf("seed %d: %q has changed %s unnoticed", seed, args, key)
 				}
 			}

@@ -61,10 +61,11 @@ func (c *conn) serve(ctx context.Context, address string) {
 	c.deliver(wire, "open")
 	buffer := make([]byte, 4096)
 	for err == nil {
-		var data []byte
-		switch data, err = receive(wire, buffer); {
+		var n int
+		n, err = wire.Read(buffer)
+		switch {
 		case err == nil:
-			c.deliver(wire, "data", hex.EncodeToString(data))
+			c.deliver(wire, "data", hex.EncodeToString(buffer[:n]))
 		case errors.Is(err, io.EOF):
 			c.deliver(wire, "closed", "eof")
 		case !errors.Is(err, net.ErrClosed):
