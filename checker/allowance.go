@@ -27,6 +27,7 @@ var allowances = []allowance{
 	{cause: history.AllowTimeout, combine: longest, prolongs: true},
 	// One sleep is enough, because the retry then finds the faults gone.
 	{cause: history.AllowBackOff, combine: longest, prolongs: true},
+	{cause: history.AllowRetransmission, combine: longest, prolongs: true},
 	{cause: history.AllowRecovery, combine: longest, prolongs: true},
 	{cause: history.AllowPolling, combine: longest, prolongs: true},
 	{cause: history.AllowSetBack, combine: total},

@@ -51,10 +51,8 @@ var keys = unlessDrawn([]key{
 	choice("black-box", func(s *Scenario) *bool { return &s.BlackBox }, false, true),
 	choice("as-deployed", func(s *Scenario) *bool { return &s.AsDeployed }, false, true),
 	choice("unexcused", func(s *Scenario) *bool { return &s.Unexcused }, false, true),
-	number("timing", func(s *Scenario) *int { return &s.Timing }, 0, 0, DefaultZooKeeperTiming),
+	timingKey,
 	choice("stagger-failures", func(s *Scenario) *bool { return &s.StaggerFailures }, false, true),
-	choice("real-timing", func(s *Scenario) *bool { return &s.RealTiming }, false, true),
-	choice("resend-jitter", func(s *Scenario) *bool { return &s.ResendJitter }, false, true),
 	choice("cases", func(s *Scenario) *Cases { return &s.Cases }, "", Crossed, Extreme, Generated, Enumerated),
 	surveyKey,
 	conditionsKey,
@@ -150,7 +148,10 @@ var keys = unlessDrawn([]key{
 		func(s *Scenario) time.Duration { return 2 * s.Lease }),
 	{"implementations", readExpectations, writeExpectations},
 	// The further cases of a column, which only the command compare reads.
-	{"compare", func(*Scenario, document.Value) error { return nil }, func(*Scenario) string { return "" }},
+	ignored("compare"),
+	// Saved runs have these. Every run now has what they switched on.
+	ignored("real-timing"),
+	ignored("resend-jitter"),
 })
 
 func keyNames() []string {
@@ -199,6 +200,11 @@ func scalar(name string, read func(s *Scenario, text string) error, write func(s
 		}
 		return read(s, text.Value)
 	}, write}
+}
+
+// ignored is a key that a file may have, and that says nothing about the scenario.
+func ignored(name string) key {
+	return key{name, func(*Scenario, document.Value) error { return nil }, func(*Scenario) string { return "" }}
 }
 
 // and adds a check of what the key and those before it say.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
 )
 
@@ -49,4 +50,14 @@ func (v Variation) resolveLoss(lock impl.Entry, s *Scenario) (Variation, error) 
 		return v, v.lossError()
 	}
 	return drop, nil
+}
+
+// DropsPackets reports whether some seed of some lock can get the fault "drop".
+func (s *Scenario) DropsPackets() bool {
+	templates := slices.Clone(s.Faults)
+	for _, e := range s.Implementations {
+		templates = append(templates, e.Faults...)
+	}
+	isDrop := func(t faults.Template) bool { return t.Low().Kind == faults.Drop }
+	return slices.ContainsFunc(templates, isDrop) || slices.Contains(s.Swarm, faults.Drop)
 }

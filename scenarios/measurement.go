@@ -5,7 +5,7 @@ import "github.com/picklock-dev/picklock/impl"
 // Measured returns a copy of the scenario as a measurement runs it.
 func (s *Scenario) Measured() *Scenario {
 	measured := *s
-	measured.Unexcused, measured.Timing = true, DefaultZooKeeperTiming
+	measured.Unexcused, measured.DefaultZooKeeper = true, true
 	return &measured
 }
 

@@ -40,14 +40,11 @@ type Scenario struct {
 	// Unexcused makes the run a measurement. A holder stops only if its lock tells it to, and every overlap is a
 	// violation. Sweeps and envelopes set it.
 	Unexcused bool
-	// Timing is the version of the network, the servers and the end of a run. It is 0, or from LossTiming on.
-	Timing int
+	// DefaultZooKeeper gives ZooKeeper its default tick and sync limit where the scenario allows that, and has the seed
+	// draw the phase of the tick and the ages of the sessions. Its key is "timing: 3".
+	DefaultZooKeeper bool
 	// StaggerFailures keeps the connections of a built-in Redis lock from failing in the same instant.
 	StaggerFailures bool
-	// RealTiming has TCP back off after a silent cut, and the threads of a frozen ZooKeeper race when it resumes.
-	RealTiming bool
-	// ResendJitter has each seed draw the retransmission timers of RealTiming.
-	ResendJitter bool
 	// IdleConnections is how many each go-redis client that picklock makes opens before its first command.
 	IdleConnections int
 

@@ -1,34 +1,30 @@
 package scenarios
 
 import (
-	"bytes"
+	"strings"
 	"testing"
 )
 
-func TestNewRunSavesItsTiming(t *testing.T) {
-	const common = "name: s\nclients: 2\nprogram: {others: [lock, unlock]}\nheal: 1s\nuntil: 9s\n"
-	for _, c := range []struct {
-		text       string
-		want       int
-		keepsLines bool
-	}{
-		{common + "faults: [crash c1 silent at 5ms]", 0, true},
-		{common + "faults: |\n  drop 1%", LossTiming, true},
-		{common + "swarm: drop", LossTiming, true},
-		{common + "implementations: {mine: {faults: [drop 1%]}}", LossTiming, true},
-		{common + "faults: [drop 1%]\ntiming: 2", MeasuredTiming, true},
-		{common + "faults: [drop 1%]\ntiming: 0", LossTiming, false},
-		{"{name: s, clients: 2, program: {others: [try, unlock]}, until: 9s, faults: [drop 1%]}", LossTiming, false},
-	} {
-		file, err := Parse("s.yaml", []byte(c.text))
+func TestOnlyTiming3SelectsAnything(t *testing.T) {
+	const common = "name: s\nclients: 2\nprogram: {others: [try, unlock]}\n"
+	written := func(line string) string {
+		s, err := Parse("s.yaml", []byte(common+line))
 		if err != nil {
-			t.Fatal(err)
+			return err.Error()
 		}
-		run := file.ForNewRun()
-		saved, err := Parse("s.yaml", run.Text)
-		if err != nil || run.Timing != c.want || !bytes.Equal(saved.YAML(), run.YAML()) ||
-			bytes.HasPrefix(run.Text, file.Text) != c.keepsLines {
-			t.Errorf("%s\nhas timing %d, and is saved as\n%s\n%v", c.text, run.Timing, run.Text, err)
+		if s.DefaultZooKeeper != (line == "timing: 3") {
+			t.Errorf("%q: DefaultZooKeeper is %v", line, s.DefaultZooKeeper)
+		}
+		return string(s.YAML())
+	}
+	for _, line := range []string{"timing: 0", "timing: 1", "timing: 2", "real-timing: true", "resend-jitter: false"} {
+		if got, want := written(line), written(""); got != want {
+			t.Errorf("%q is written as\n%s\nwant\n%s", line, got, want)
+		}
+	}
+	for line, want := range map[string]string{"timing: 3": "\ntiming: 3\n", "timing: 4": `timing "4": want 3`} {
+		if got := written(line); !strings.Contains(got, want) {
+			t.Errorf("%q gives\n%s\nwant %q in it", line, got, want)
 		}
 	}
 }

@@ -81,7 +81,7 @@ func (e *end) resendLater(s *segment) {
 	w.Note(fmt.Sprintf("a packet from %s to %s is dropped", e.node.name, e.peer.node.name))
 	w.At(s.resend, func() {
 		switch {
-		case !s.dropped: // HealLinks has sent it
+		case !s.dropped: // dropSegments has ended it
 		case e.node.crashed && e.node.silent, e.gone && s.resend-s.sent > orphanLimit: // nobody resends it
 			s.message.Lose(false)
 			s.dropped = false
@@ -98,8 +98,7 @@ func (e *end) resendLater(s *segment) {
 // retransmittedAs is the kind whose timers apply to a dropped message. TCP resends no reset, but the peer resends the
 // packet that caused it, and gets another one. The reset of a crashed program stands for its FIN, which is resent.
 func (m *Message) retransmittedAs() messageKind {
-	refusesDial := m.kind == messageReset && m.Reply && !m.from.peer.opened
-	if refusesDial && m.from.node.world.config.StrictResends {
+	if m.kind == messageReset && m.Reply && !m.from.peer.opened { // it refuses a dial
 		return messageOpen
 	}
 	return m.kind
@@ -161,16 +160,3 @@ func (w *World) Resends() []Resend {
 
 // DropsPackets reports whether any DropPackets is in force.
 func (w *World) DropsPackets() bool { return len(w.losses) > 0 }
-
-// resendAtOnce treats what was dropped like what a cut has held back; see Config.BackOff.
-func (w *World) resendAtOnce() {
-	if w.DropsPackets() || w.config.BackOff {
-		return
-	}
-	for _, e := range slices.Clone(w.retransmitting) {
-		for _, s := range e.segments {
-			s.dropped = false
-		}
-		e.forwardSegments()
-	}
-}

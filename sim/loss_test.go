@@ -91,27 +91,19 @@ func TestMessagesWaitBehindADroppedOne(t *testing.T) {
 	}
 }
 
-func TestEndOfTotalPacketLoss(t *testing.T) {
+func TestRetransmissionFollowsTheEndOfAnOutage(t *testing.T) {
 	const ms = time.Millisecond
-	for _, c := range []struct {
-		heals, backOff bool
-		want           Range
-	}{
-		{want: Range{6500 * ms, 8200 * ms}},
-		{heals: true, backOff: true, want: Range{6500 * ms, 8200 * ms}},
-		{heals: true, want: Range{5000 * ms, 5010 * ms}},
-	} {
-		arm := func(w *World) {
-			w.At(5*ms, func() {
-				w.At(5*time.Second, w.DropPackets(nil, 1, 1))
-				w.At(2*time.Second, w.HealLinks) // the loss goes on
-				if c.heals {
-					w.At(5*time.Second, w.HealLinks)
-				}
-			})
-		}
-		if got := timeOfReply(t, Config{BackOff: c.backOff}, arm); got < c.want.Min || got > c.want.Max {
-			t.Errorf("%+v: the reply came at %v", c, got)
+	drop := func(w *World) { w.At(5*time.Second, w.DropPackets(nil, 1, 1)) }
+	cut := func(w *World) { w.Link(w.Node("c1"), w.Node("server")).Cut(false) }
+	for i, outage := range []func(*World){drop, cut} {
+		var last time.Duration
+		got := timeOfReply(t, Config{}, func(w *World) {
+			w.At(5*ms, func() { outage(w) })
+			w.At(5*time.Second, w.HealLinks)
+			w.At(5*time.Second+ms, func() { last = w.LastRetransmission() })
+		})
+		if got < 6500*ms || got > 8200*ms || last > got || last < got-10*ms {
+			t.Errorf("outage %d: the retransmission was set for %v, and the reply came at %v", i, last, got)
 		}
 	}
 }
@@ -129,7 +121,7 @@ func timeOfReply(t *testing.T, config Config, arm func(*World)) (replied time.Du
 func TestSeedDrawsTheRetransmissionAfterACut(t *testing.T) {
 	var seconds []float64
 	for seed := range uint64(30) {
-		seconds = append(seconds, timeOfReply(t, Config{Seed: seed, BackOff: true, ResendJitter: true}, func(w *World) {
+		seconds = append(seconds, timeOfReply(t, Config{Seed: seed}, func(w *World) {
 			w.At(5*time.Millisecond, func() { w.Link(w.Node("c1"), w.Node("server")).Cut(false) })
 			w.At(5*time.Second, w.HealLinks)
 		}).Seconds())

@@ -186,7 +186,7 @@ func (l *Link) Cut(reset bool) {
 	l.release()
 }
 
-// Heal ends a Cut.
+// Heal ends a Cut. What the cut has held back leaves with the next retransmission of its connection.
 func (l *Link) Heal() {
 	if !l.cut {
 		return
@@ -200,7 +200,7 @@ func (l *Link) Heal() {
 func (l *Link) release() {
 	held := l.held
 	l.held = nil
-	if !l.cut && l.from.world.config.BackOff {
+	if !l.cut {
 		awaitRetransmission(held)
 	}
 	for _, m := range held {
@@ -216,7 +216,6 @@ func (w *World) HealLinks() {
 			l.Slow(-l.extra)
 		}
 	}
-	w.resendAtOnce()
 }
 
 // conn is a connection; each end is one side of it.

@@ -220,7 +220,7 @@ func (n *Node) Crash(silent bool) {
 		for _, e := range ends {
 			n.world.transmitControl(e, messageReset)
 		}
-	} else if n.world.config.StrictResends {
+	} else {
 		n.endRetransmissions()
 	}
 	for _, e := range deferred {

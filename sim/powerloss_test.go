@@ -6,10 +6,10 @@ import (
 	"time"
 )
 
-// arrivesAfterCrash has c1 write once into an outage from 5 ms to 1 s, which TCP would overcome after about 1.6 s.
-func arrivesAfterCrash(t *testing.T, config Config, outage func(*World), silent bool, at time.Duration) (arrived bool) {
+// arrivesAfterCrash has c1 write once into an outage from 5 ms to 1 s, which TCP would overcome after 1.6 to 2.05 s.
+func arrivesAfterCrash(t *testing.T, outage func(*World), silent bool, at time.Duration) (arrived bool) {
 	t.Helper()
-	config.Taps = []Tap{func(point Point, _ *Message) { arrived = arrived || point == PointArrive }}
+	config := Config{Taps: []Tap{func(point Point, _ *Message) { arrived = arrived || point == PointArrive }}}
 	clean(t, Run(t, steady(config), func(w *World) {
 		w.NewNode(NodeConfig{Name: "server", Service: &echo{}})
 		client := w.NewNode(NodeConfig{Name: "c1"})
@@ -37,25 +37,20 @@ func TestPowerLossEndsRetransmissions(t *testing.T) {
 	const ms = time.Millisecond
 	drop := func(w *World) { w.At(999*ms, w.DropPackets(nil, 1, 1)) }
 	cut := func(w *World) { w.Link(w.Node("c1"), w.Node("server")).Cut(false) }
-	strict, backOff := Config{StrictResends: true}, Config{StrictResends: true, BackOff: true}
 	for _, c := range []struct {
 		name         string
-		config       Config
 		outage       func(*World)
 		silent, want bool
 		at           time.Duration
 	}{
-		{name: "during a loss", config: backOff, outage: drop, silent: true, at: 500 * ms},
-		{name: "after a loss", config: backOff, outage: drop, silent: true, at: 1100 * ms},
-		{name: "before the heal", config: strict, outage: drop, silent: true, at: 500 * ms},
-		{name: "during a cut", config: backOff, outage: cut, silent: true, at: 500 * ms},
-		{name: "after a cut", config: backOff, outage: cut, silent: true, at: 1100 * ms},
-		{name: "after the resend", config: backOff, outage: cut, silent: true, at: 2000 * ms, want: true},
-		{name: "the kernel outlives its program", config: backOff, outage: drop, at: 500 * ms, want: true},
-		{name: "a cut that only delays", config: strict, outage: cut, silent: true, at: 500 * ms, want: true},
-		{name: "a saved run", outage: drop, silent: true, at: 500 * ms, want: true},
+		{name: "during a loss", outage: drop, silent: true, at: 500 * ms},
+		{name: "after a loss", outage: drop, silent: true, at: 1100 * ms},
+		{name: "during a cut", outage: cut, silent: true, at: 500 * ms},
+		{name: "after a cut", outage: cut, silent: true, at: 1100 * ms},
+		{name: "after the resend", outage: cut, silent: true, at: 2100 * ms, want: true},
+		{name: "the kernel outlives its program", outage: drop, at: 500 * ms, want: true},
 	} {
-		if got := arrivesAfterCrash(t, c.config, c.outage, c.silent, c.at); got != c.want {
+		if got := arrivesAfterCrash(t, c.outage, c.silent, c.at); got != c.want {
 			t.Errorf("%s: arrived is %v", c.name, got)
 		}
 	}
@@ -64,7 +59,7 @@ func TestPowerLossEndsRetransmissions(t *testing.T) {
 // On Linux, the dial was refused after 1.01 s.
 func TestDroppedRefusalWaitsForTheNextSYN(t *testing.T) {
 	var refused time.Duration
-	clean(t, Run(t, steady(Config{StrictResends: true}), func(w *World) {
+	clean(t, Run(t, steady(Config{}), func(w *World) {
 		server, client := w.NewNode(NodeConfig{Name: "server", Service: &echo{}}), w.NewNode(NodeConfig{Name: "c1"})
 		server.Crash(false)
 		w.At(100*time.Millisecond, w.DropPackets(w.Link(server, client), 1, 1))

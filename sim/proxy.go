@@ -70,14 +70,13 @@ func (p Proxy) Resolves(host string) bool { return p.node.world.behind(host) != 
 // it. That is what TCP keep-alive probes find out.
 func (p Proxy) HalfOpen(local net.Addr) bool {
 	return slices.ContainsFunc(p.node.ends, func(e *end) bool {
-		return e.wire != nil && e.wire.LocalAddr() == local && (e.broken || p.node.world.config.LinuxTCP && e.peer.gone)
+		return e.wire != nil && e.wire.LocalAddr() == local && (e.broken || e.peer.gone)
 	})
 }
 
-// Retransmits reports whether data that is written to a half-open connection gets no reply, not even a reset. It is
-// false without Config.LinuxTCP.
+// Retransmits reports whether data that is written to a half-open connection gets no reply, not even a reset.
 func (p Proxy) Retransmits(local net.Addr) bool {
-	return p.node.world.config.LinuxTCP && slices.ContainsFunc(p.node.ends, func(e *end) bool {
+	return slices.ContainsFunc(p.node.ends, func(e *end) bool {
 		return e.wire != nil && e.wire.LocalAddr() == local && (e.broken || e.peer.node.crashed)
 	})
 }

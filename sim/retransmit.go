@@ -7,15 +7,14 @@ import (
 
 // The retransmission timers of Linux on a fast network.
 const (
-	firstRetransmission = 200 * time.Millisecond
-	firstSYNRetry       = time.Second
-	longestBackOff      = 2 * time.Minute
+	firstSYNRetry  = time.Second
+	longestBackOff = 2 * time.Minute
 	// orphanLimit is how long a socket that its program has closed goes on retransmitting.
 	orphanLimit = 105 * time.Second
 )
 
-// retransmissionTimeout draws one. Linux adds the round trip and the slack of its timers to firstRetransmission: its
-// sixth retransmission was measured after 6.6 to 8.1 s.
+// retransmissionTimeout draws one. Linux adds the round trip and the slack of its timers to 200 ms: its sixth
+// retransmission was measured after 6.6 to 8.1 s.
 func (l *Link) retransmissionTimeout() time.Duration {
 	stream := l.from.world.Stream("resend/" + l.from.name + ">" + l.to.name)
 	return stream.Duration(Range{205 * time.Millisecond, 255 * time.Millisecond})
@@ -31,11 +30,7 @@ func awaitRetransmission(held []*Message) {
 		}
 		timed = append(timed, m.from)
 		waited := time.Duration(m.from.node.world.now.Load() - m.cutSince)
-		timeout := firstRetransmission
-		if m.from.node.world.config.ResendJitter {
-			timeout = m.from.link.retransmissionTimeout()
-		}
-		next := nextRetransmission(m.kind, waited, timeout)
+		next := nextRetransmission(m.kind, waited, m.from.link.retransmissionTimeout())
 		if m.from.gone && next > orphanLimit {
 			m.Lose(false)
 		}
@@ -48,14 +43,10 @@ func awaitRetransmission(held []*Message) {
 	}
 }
 
-// endRetransmissions drops what a machine that has lost its power had yet to resend. Without BackOff, a cut is a delay
-// in the network, and what it holds has left the machine.
+// endRetransmissions drops what a machine that has lost its power had yet to resend.
 func (n *Node) endRetransmissions() {
 	w := n.world
 	n.dropSegments()
-	if !w.config.BackOff {
-		return
-	}
 	for _, l := range w.order {
 		if l.from != n {
 			continue
@@ -70,6 +61,22 @@ func (n *Node) endRetransmissions() {
 			m.abandoned = true
 		}
 	}
+}
+
+// LastRetransmission is the latest time for which a retransmission is set, or the present if none is.
+func (w *World) LastRetransmission() time.Duration {
+	last := w.Now()
+	for _, e := range w.queue.heap {
+		if m := e.message; m != nil && m.resendAt != 0 && !m.abandoned && !m.lost {
+			last = max(last, time.Duration(m.resendAt))
+		}
+	}
+	for _, e := range w.retransmitting {
+		for _, s := range e.segments {
+			last = max(last, s.resend)
+		}
+	}
+	return last
 }
 
 // nextRetransmission is the first that comes after a message has waited for so long, counted from its first attempt.

@@ -20,21 +20,21 @@ func TestNextRetransmission(t *testing.T) {
 		{messageOpen, 10 * ms, time.Second},
 		{messageOpen, 3600 * ms, 7 * time.Second},
 	} {
-		if got := nextRetransmission(test.kind, test.waited, firstRetransmission); got != test.want {
+		if got := nextRetransmission(test.kind, test.waited, 200*ms); got != test.want {
 			t.Errorf("%+v: %v", test, got)
 		}
 	}
 }
 
 // arrivalsAroundCut has a client write during a cut and close that socket. After the cut it writes on a new one.
-func arrivalsAroundCut(t *testing.T, backOff bool, length time.Duration) (arrived []string) {
+func arrivalsAroundCut(t *testing.T, length time.Duration) (arrived []string) {
 	t.Helper()
 	note := func(point Point, m *Message) {
 		if point == PointArrive {
 			arrived = append(arrived, m.Command())
 		}
 	}
-	clean(t, Run(t, steady(Config{BackOff: backOff, Taps: []Tap{note}}), func(w *World) {
+	clean(t, Run(t, steady(Config{Taps: []Tap{note}}), func(w *World) {
 		server, client := w.NewNode(NodeConfig{Name: "server", Service: &echo{}}), w.NewNode(NodeConfig{Name: "c1"})
 		p := client.Process()
 		send := func(word string, after time.Duration) {
@@ -61,15 +61,13 @@ func arrivalsAroundCut(t *testing.T, backOff bool, length time.Duration) (arrive
 
 func TestNewConnectionOvertakesClosedOne(t *testing.T) {
 	for _, test := range []struct {
-		backOff bool
-		length  time.Duration
-		want    []string
+		length time.Duration
+		want   []string
 	}{
-		{false, 4 * time.Second, []string{"OLD", "NEW"}},
-		{true, 4 * time.Second, []string{"NEW", "OLD"}},
-		{true, 2 * time.Minute, []string{"NEW"}}, // the closed socket has given up
+		{4 * time.Second, []string{"NEW", "OLD"}},
+		{2 * time.Minute, []string{"NEW"}}, // the closed socket has given up
 	} {
-		if got := arrivalsAroundCut(t, test.backOff, test.length); !slices.Equal(got, test.want) {
+		if got := arrivalsAroundCut(t, test.length); !slices.Equal(got, test.want) {
 			t.Errorf("%+v: %v", test, got)
 		}
 	}

@@ -45,17 +45,6 @@ type Config struct {
 	// CoalesceReads has the reader of a wire connection get the messages that arrive back to back in one read. Otherwise
 	// it is woken for each.
 	CoalesceReads bool
-	// LinuxTCP keeps the keep-alive probes of a Proxy from ending a connection that has unacknowledged data, and lets
-	// them notice a peer that has lost its power.
-	LinuxTCP bool
-	// BackOff has each connection resend what a cut has held back when its own retransmission timer fires. Otherwise
-	// everything goes on at the end of the cut.
-	BackOff bool
-	// ResendJitter has the seed draw the timers of BackOff, as it does after a dropped packet.
-	ResendJitter bool
-	// StrictResends has a silent crash end the retransmissions of its machine for good, and a dial whose refusal was
-	// dropped wait for its next SYN.
-	StrictResends bool
 	// SkipIdleRounds lets each Routine leave out rounds without an effect, and lets waiters oversleep although their
 	// reads are coalesced. That changes the hash of a long run.
 	SkipIdleRounds bool
@@ -143,6 +132,9 @@ func newWorld(config Config, progress *atomic.Int64) *World {
 	}
 	return w
 }
+
+// Seed is that of the Config.
+func (w *World) Seed() uint64 { return w.config.Seed }
 
 // begin ends the preparation: what it drew and counted must not be seen in the run.
 func (w *World) begin() {

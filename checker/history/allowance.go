@@ -16,6 +16,8 @@ const (
 	AllowPolling   = "polling"        // a waiter polls slowly, where the grace is shorter than the lease
 	AllowHandshake = "handshake"      // a ZooKeeper client may wait for a lost handshake
 	AllowElection  = "election"       // a ZooKeeper ensemble had no leader yet
+	// AllowRetransmission lasts until TCP has resent what a cut or a loss held back before the heal.
+	AllowRetransmission = "retransmission"
 	// AllowPacketLoss takes the place of Healed if packet loss outlasts the heal. Its length is in Header.Resends.
 	AllowPacketLoss = "packet-loss"
 )

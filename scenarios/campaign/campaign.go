@@ -208,7 +208,6 @@ func (c *Campaign) rows() ([]*Row, error) {
 				names = append(names, e.Implementation)
 			}
 		}
-		s = s.ForNewRun()
 		for _, name := range names {
 			if len(c.Implementations) > 0 && c.keepsElsewhere(s, name) {
 				continue

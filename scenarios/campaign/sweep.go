@@ -224,9 +224,7 @@ func (s *Sweep) plan() (cells []sweepCell, err error) {
 			if err != nil {
 				return nil, err
 			}
-			if s.GateView {
-				varied = varied.ForNewRun()
-			} else {
+			if !s.GateView {
 				varied = varied.Measured()
 			}
 			setup := runner.Setup{Scenario: varied, Implementation: e.Implementation, Locks: s.Locks, Seed: 1}

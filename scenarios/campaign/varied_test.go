@@ -165,7 +165,7 @@ func (c variedCase) scenarios() (varied, edited *scenarios.Scenario, err error) 
 	if err != nil {
 		return nil, nil, err
 	}
-	return varied.Alone(lock), edited.ForNewRun().Alone(lock), nil
+	return varied.Alone(lock), edited.Alone(lock), nil
 }
 
 func TestVariedValueEqualsEditedFile(t *testing.T) {

@@ -122,10 +122,8 @@ func (r *run) execute(t *testing.T) *recording {
 		Preparation:   preparation + r.sessionSpread(),
 		RuntimeTimers: r.setup.Transport == Wire, Taps: []sim.Tap{r.tap}, Contain: r.policy.contain,
 		CoalesceReads: r.scenario.Reads == scenarios.CoalescedReads, IgnoreBlocked: r.turn != nil,
-		LinuxTCP: r.rules.linuxTCP, BackOff: r.rules.tcpBacksOff,
-		LongestPoll: max(r.scenario.Lease, time.Second), OnDial: r.followRedials, ResendJitter: r.rules.drawsResends,
+		LongestPoll: max(r.scenario.Lease, time.Second), OnDial: r.followRedials,
 		OnClockChange: r.readClock, SkipIdleRounds: true,
-		StrictResends: r.rules.strictResends,
 	}
 	if r.explore(&config); r.schedule != nil {
 		config.Scheduler = r.schedule
@@ -242,6 +240,9 @@ func (r *run) heal() {
 		})
 	} else {
 		r.recorder.phase(history.Healed)
+		if r.rules.allowsResends {
+			r.recorder.allow(history.AllowRetransmission, r.world.LastRetransmission()-r.world.Now())
+		}
 	}
 	for _, c := range r.clients {
 		r.recorder.restate(c, otherRate)

@@ -26,8 +26,5 @@ func (r *run) resends() (all history.Resends) {
 
 // due is when a liveness bound that begins at a time is over, as far as the run has got.
 func (r *run) due(from, bound time.Duration) time.Duration {
-	if !r.rules.lossExtendsBounds {
-		return from + bound
-	}
 	return min(r.resends().Due(from, bound), from+mostBounds*bound)
 }

@@ -8,9 +8,8 @@ import (
 	"testing"
 )
 
-func TestOnlyTheRulesReadThePurposeAndTheTiming(t *testing.T) {
-	key := regexp.MustCompile(`\.(AsDeployed|Unexcused|RealTiming|Timing|Production|Grants|HasTableResults)\b|` +
-		`[a-z]\.ResendJitter\b`)
+func TestOnlyTheRulesReadThePurpose(t *testing.T) {
+	key := regexp.MustCompile(`\.(AsDeployed|Unexcused|Production|Grants|HasTableResults)\b`)
 	files, err := filepath.Glob("*.go")
 	if err != nil {
 		t.Fatal(err)

@@ -77,13 +77,10 @@ func (l *zooKeeperLink) dial() error {
 	conn, events, err := zk.Connect([]string{scenarios.ZooKeeperMachine}, c.run.scenario.Lease,
 		zk.WithDialer(func(network, address string, timeout time.Duration) (net.Conn, error) {
 			c.awaitConnectTime()
-			ctx := p.Context()
-			if provider.Len() > 1 || c.run.rules.limitsDials { // who has but one server waits for it
-				limited, cancel := impl.WithTimeout(ctx, p.Clock(), timeout)
-				defer cancel()
-				if ctx = limited; ctx.Err() != nil {
-					return nil, ctx.Err() // as with settle
-				}
+			ctx, cancel := impl.WithTimeout(p.Context(), p.Clock(), timeout)
+			defer cancel()
+			if ctx.Err() != nil {
+				return nil, ctx.Err() // as with settle
 			}
 			conn, err := p.Dial(ctx, network, address)
 			if err != nil {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/sim"
 	"github.com/picklock-dev/picklock/sim/zookeeper"
@@ -19,19 +18,19 @@ const ticksPerLease = 4
 // pingsPerSession is how often a client library pings within its session timeout.
 const pingsPerSession = 3
 
-func (r *rules) syncTimeout(s *scenarios.Scenario) time.Duration {
-	if r.usualSyncTimeout && s.SyncLimit == 0 {
+func syncTimeoutOf(s *scenarios.Scenario) time.Duration {
+	if s.DefaultZooKeeper && s.SyncLimit == 0 {
 		return cmp.Or(s.SyncTimeout, usualSyncTicks*zookeeper.DefaultTick)
 	}
 	return s.SyncTimeout
 }
 
-func (r *rules) tick(s *scenarios.Scenario) time.Duration {
+func tickOf(s *scenarios.Scenario) time.Duration {
 	tick := s.SessionTimeout() / ticksPerLease
-	if r.defaultTick && s.SyncLimit == 0 && s.SessionTimeout() >= fewestSessionTicks*zookeeper.DefaultTick {
+	if s.DefaultZooKeeper && s.SyncLimit == 0 && s.SessionTimeout() >= fewestSessionTicks*zookeeper.DefaultTick {
 		tick = zookeeper.DefaultTick
 	}
-	if timeout := r.syncTimeout(s); timeout != 0 {
+	if timeout := syncTimeoutOf(s); timeout != 0 {
 		return min(tick, timeout/usualSyncTicks)
 	}
 	return tick
@@ -39,8 +38,7 @@ func (r *rules) tick(s *scenarios.Scenario) time.Duration {
 
 // UnusualTick is the tick of the scenario's ZooKeeper; 0 if that is the default, or if there is no ZooKeeper.
 func UnusualTick(s *scenarios.Scenario) time.Duration {
-	r := rulesOf(s, impl.Guarantees{})
-	tick := r.tick(s)
+	tick := tickOf(s)
 	if s.Server != scenarios.ZooKeeperMachine || tick == zookeeper.DefaultTick {
 		return 0
 	}
@@ -49,7 +47,7 @@ func UnusualTick(s *scenarios.Scenario) time.Duration {
 
 // sessionSpread is how far apart the clients connect before the run. One ping interval gives the pings any phase.
 func (c *testCase) sessionSpread() time.Duration {
-	if !c.rules.drawsSessionAges || c.scenario.Server != scenarios.ZooKeeperMachine {
+	if !c.scenario.DefaultZooKeeper || c.scenario.Server != scenarios.ZooKeeperMachine {
 		return 0
 	}
 	return c.scenario.SessionTimeout() / pingsPerSession

@@ -55,26 +55,16 @@ func (z *zooKeeper) build() {
 		z.ensemble = zookeeper.NewEnsemble(z.machines...)
 		syncLimit := cmp.Or(r.scenario.SyncLimit, int(z.syncTimeout()/max(z.tick(), time.Millisecond)))
 		z.ensemble.SetSyncLimit(cmp.Or(syncLimit, zookeeper.DefaultSyncLimit))
-		if syncLimit != 0 || r.rules.renewsByPingOnly {
-			z.ensemble.RenewByPingOnly()
-		}
 		z.allowHandshake()
-	} else if r.rules.expiresFirst {
-		z.machine.ExpireFirst()
-	}
-	if r.rules.racesOnResume {
-		for _, machine := range z.machines {
-			machine.RaceOnResume(r.setup.Seed)
-		}
 	}
 }
 
-func (z *zooKeeper) syncTimeout() time.Duration { return z.run.rules.syncTimeout(z.run.scenario) }
-func (z *zooKeeper) tick() time.Duration        { return z.run.rules.tick(z.run.scenario) }
+func (z *zooKeeper) syncTimeout() time.Duration { return syncTimeoutOf(z.run.scenario) }
+func (z *zooKeeper) tick() time.Duration        { return tickOf(z.run.scenario) }
 
 // phase is the same on all machines of an ensemble, since only the leader expires sessions.
 func (z *zooKeeper) phase() time.Duration {
-	if !z.run.rules.drawsTickPhase {
+	if !z.run.scenario.DefaultZooKeeper {
 		return 0
 	}
 	return sim.NewStream(z.run.setup.Seed, "zookeeper/phase").Duration(sim.Range{Max: z.tick()}).Truncate(time.Millisecond)

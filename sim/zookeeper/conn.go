@@ -25,7 +25,6 @@ var errNoDirect = errors.New("ZooKeeper has no direct transport: dial its machin
 // Bytes takes what arrived, which may be any part of one or more frames. p is only valid during the call. What cannot
 // be read as a frame or as the header of a request closes this connection.
 func (c *conn) Bytes(p []byte) {
-	c.server.catchUp()
 	if len(c.buffer) > 0 {
 		c.buffer = append(c.buffer, p...)
 		p = c.buffer

@@ -17,8 +17,7 @@ type Ensemble struct {
 	done    int              // transactions that some server has carried out
 	elected time.Duration    // simulated time at which the latest leader began to serve
 
-	syncLimit    int // in ticks
-	renewsByPing bool
+	syncLimit int // in ticks
 }
 
 // NewEnsemble makes an ensemble of machines that are still empty. The first leads.
@@ -103,10 +102,6 @@ const DefaultSyncLimit = 2
 // answers reads and pings for that long.
 func (e *Ensemble) SetSyncLimit(ticks int) { e.syncLimit = ticks }
 
-// RenewByPingOnly makes the leader renew the sessions of a follower only from its ping replies, as ZooKeeper does.
-// Otherwise a forwarded write renews its session too, on which stored runs depend.
-func (e *Ensemble) RenewByPingOnly() { e.renewsByPing = true }
-
 // member is a machine as one of an ensemble. It leads, or it follows, or it looks for somebody to follow, and others
 // for it.
 type member struct {
@@ -124,7 +119,7 @@ type member struct {
 	leads     bool
 	followers []*side // of one that looks, those that would have it lead
 	syncs     []await // who waits until the log has been carried out so far
-	// leadsUntil is the reading of its clock before which it does not look at its quorum, see RaceOnResume.
+	// leadsUntil is the reading of its clock before which it does not look at its quorum, see resume.
 	leadsUntil time.Duration
 
 	leader   *side         // nil = it has none, and has asked nobody to be it

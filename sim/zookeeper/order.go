@@ -94,7 +94,8 @@ func (m *member) refer(c *conn, frame []byte) bool {
 			ids := c.client.ids
 			leader.propose(c, func(s *Server) {
 				forwarded := s.member.leads && s != c.server
-				if session := s.sessions[c.client.Session]; session != nil && forwarded && m.ensemble.renewsByPing {
+				if session := s.sessions[c.client.Session]; session != nil && forwarded {
+					// Only the ping replies of a follower renew its sessions.
 					defer func(expiry int64) { session.Expiry = expiry }(session.Expiry)
 				}
 				replica := c.on(s)

@@ -14,15 +14,12 @@ type fate struct{ toldExpired, nodeStays, elected bool }
 
 // freeze stops all servers from 2 s on for longer than the session of 4 s. It looks for the node before a
 // revived session can have run out again.
-func freeze(t *testing.T, seed uint64, races bool, syncTicks int) (f fate) {
+func freeze(t *testing.T, seed uint64, syncTicks int) (f fate) {
 	t.Helper()
 	const from, to = 2 * time.Second, 8 * time.Second
 	ensembleWorld(t, seed, func(w *sim.World, e *Ensemble, _ func(string, ...any)) {
 		e.SetSyncLimit(syncTicks)
 		for _, m := range e.members {
-			if races {
-				m.RaceOnResume(seed)
-			}
 			w.At(from, m.node.Pause)
 			w.At(to, m.node.Resume)
 		}
@@ -59,15 +56,12 @@ func TestFrozenEnsemble(t *testing.T) {
 	revived := fate{toldExpired: true, nodeStays: true, elected: true}
 	seen := map[fate]int{}
 	for seed := range uint64(30) {
-		seen[freeze(t, seed, true, shortLimit)]++
+		seen[freeze(t, seed, shortLimit)]++
 	}
 	if seen[kept] == 0 || seen[expired] == 0 || seen[revived] == 0 {
 		t.Errorf("want sessions that are kept, expired and revived: %+v", seen)
 	}
-	if got := freeze(t, 1, true, longLimit); got != (fate{toldExpired: true}) {
+	if got := freeze(t, 1, longLimit); got != (fate{toldExpired: true}) {
 		t.Errorf("within the sync limit: %+v", got)
-	}
-	if got := freeze(t, 1, false, shortLimit); got != kept {
-		t.Errorf("without the races, as in saved runs: %+v", got)
 	}
 }

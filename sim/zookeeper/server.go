@@ -55,8 +55,6 @@ type Server struct {
 	conns  map[uint64]*conn
 	member *member // nil = it is alone
 
-	expiresFirst bool
-
 	cancel  func() // of the timer
 	due     int64  // elapsed time for which the timer is set
 	output  []byte
@@ -170,16 +168,6 @@ func (s *Server) tick() {
 		default:
 			s.settle(Executed{Session: done.Session, Op: opExpire})
 		}
-	}
-}
-
-// ExpireFirst makes a standalone server that was paused expire its overdue sessions before it reads what has arrived,
-// as ZooKeeper does. Otherwise a ping from within the pause saves its session, on which stored runs depend.
-func (s *Server) ExpireFirst() { s.expiresFirst = true }
-
-func (s *Server) catchUp() {
-	if s.expiresFirst && s.member == nil {
-		s.expireOverdue()
 	}
 }
 

@@ -54,6 +54,7 @@ func NewMachine(w *sim.World, options Options) *Machine {
 		Settings: options.Settings,
 		Wall:     m.node.Wall, Elapsed: m.Elapsed, After: m.node.After, OnRequest: options.OnRequest,
 	})
+	m.node.OnResume(m.resume)
 	return m
 }
 

@@ -73,7 +73,7 @@ func withTableClients(s *scenarios.Scenario) *scenarios.Scenario {
 func (g *generator) compare(s *scenarios.Scenario) results {
 	g.Helper()
 	s = withTableClients(s)
-	s.Timing, s.Grace = scenarios.DefaultZooKeeperTiming, max(s.Grace, s.RecoveryBound())
+	s.DefaultZooKeeper, s.Grace = true, max(s.Grace, s.RecoveryBound())
 	setup := g.setup(s)
 	setup.Unchecked = true
 	r := trial.Read(&setup, g.finish(setup), 0)

@@ -54,7 +54,7 @@ func Concrete(s *scenarios.Scenario, g impl.Guarantees, seed uint64) (*scenarios
 	}
 	// The workload may be that of another scenario.
 	d.BlackBox, d.AsDeployed, d.Unexcused = s.BlackBox, s.AsDeployed, s.Unexcused
-	d.Timing, d.RealTiming, d.ResendJitter = s.Timing, s.RealTiming, s.ResendJitter
+	d.DefaultZooKeeper = s.DefaultZooKeeper
 	d.Text = d.YAML()
 	return d.Scenario, d.added, nil
 }

@@ -93,9 +93,9 @@ func (t *table) cellFor(l lock, col *column, maker *cases.Maker) (*cell, error) 
 	if s.Cases != "" {
 		return nil, fmt.Errorf("%s: each lock would get cases of its own; remove the key \"cases\"", s.Word())
 	}
-	s.BlackBox, s.AsDeployed, s.RealTiming = true, true, true
+	s.BlackBox, s.AsDeployed = true, true
 	if col.OfUser { // the built-in cases aim at one phase of ZooKeeper's tick
-		s.Timing = scenarios.DefaultZooKeeperTiming
+		s.DefaultZooKeeper = true
 	}
 	if s.Servers > 1 && !l.entry.Library {
 		s.StaggerFailures = true

@@ -174,9 +174,7 @@ func (e *Envelope) scenarioAt(values ...scenarios.Variation) (*scenarios.Scenari
 		}
 	}
 	s = s.Alone(e.Implementation)
-	if e.GateView {
-		s = s.ForNewRun()
-	} else {
+	if !e.GateView {
 		s = s.Measured()
 	}
 	err = runner.Check(runner.Setup{Scenario: s, Implementation: e.Implementation, Locks: e.Locks, Seed: 1})

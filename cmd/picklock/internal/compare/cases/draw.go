@@ -138,7 +138,6 @@ func (f *form) findDraw(name string) *Draw {
 func (d *Draw) concrete() *form {
 	f := *d.form
 	f.length = d.length.String()
-	f.fixedResends = true // stored tables name such a case and its seed, and it often depends on a narrow window
 	if d.ensemble {
 		f.server, f.replicas = scenarios.ZooKeeperMachine, len(ensemble)-1
 		f.stage, f.faults = onEveryMember(f.stage), onEveryMember(f.faults)

@@ -88,9 +88,6 @@ func (f *form) file(word string, s *situation, m moment.Moment, column []byte) [
 		text = fmt.Appendf(text, "server: %s\n", f.server)
 		column = []byte(without(column, "server"))
 	}
-	if f.fixedResends {
-		column = []byte(without(column, "resend-jitter"))
-	}
 	if f.needs != "" {
 		text = fmt.Appendf(text, "needs: %s\n", f.needs)
 	}

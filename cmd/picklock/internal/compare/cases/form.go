@@ -41,8 +41,6 @@ type form struct {
 	// syncLimit or syncTimeout replaces the column's setting, unless both are 0.
 	syncLimit   int
 	syncTimeout time.Duration
-	// fixedResends is for a form whose times depend on when TCP resends.
-	fixedResends bool
 	// mostServers is 0 if there is no such limit.
 	mostServers int
 	// statesReplicas keeps the drawn cases from choosing an ensemble.
@@ -63,7 +61,7 @@ type formFile struct {
 	MostServers              document.Text `yaml:"most-servers"`
 	SyncLimit                document.Text `yaml:"sync-limit"`
 	SyncTimeout              document.Text `yaml:"sync-timeout"`
-	ResendJitter             document.Text `yaml:"resend-jitter"`
+	ResendJitter             document.Text `yaml:"resend-jitter"` // ignored
 	Length, Draw, Enumerate  document.Text
 	Situations, During       []document.Text
 	Program                  map[string][]document.Text
@@ -108,7 +106,7 @@ func (w *formFile) read() (f form, err error) {
 	}
 	err = cmp.Or(readCount("servers", w.Servers, &f.servers), readCount("replicas", w.Replicas, &f.replicas),
 		readCount("most-servers", w.MostServers, &f.mostServers), readCount("sync-limit", w.SyncLimit, &f.syncLimit),
-		w.readSyncTimeout(&f), w.readDraws(&f), w.readNeeds(&f), w.readResendJitter(&f))
+		w.readSyncTimeout(&f), w.readDraws(&f), w.readNeeds(&f))
 	if err != nil {
 		return f, err
 	}
@@ -140,15 +138,6 @@ func (w *formFile) readSyncTimeout(f *form) (err error) {
 		return document.At(w.SyncTimeout, fmt.Errorf("sync-timeout %q: want at least 1s", w.SyncTimeout.Value))
 	case w.SyncLimit.Value != "":
 		return document.At(w.SyncTimeout, errors.New(`sync-timeout: "sync-limit" sets the same; remove one`))
-	}
-	return nil
-}
-
-func (w *formFile) readResendJitter(f *form) error {
-	f.fixedResends = w.ResendJitter.Value != ""
-	if f.fixedResends && !strings.EqualFold(w.ResendJitter.Value, "false") {
-		return document.At(w.ResendJitter, fmt.Errorf("resend-jitter %q: want false, or remove the key",
-			w.ResendJitter.Value))
 	}
 	return nil
 }

@@ -132,7 +132,6 @@ func (m *Maker) group(s scenarios.Scenario, f *form, in *situation) (*Group, err
 	if f.syncLimit > 0 || f.syncTimeout > 0 {
 		s.SyncLimit, s.SyncTimeout = f.syncLimit, f.syncTimeout
 	}
-	s.ResendJitter = s.ResendJitter && !f.fixedResends
 	if f.needs == sharedHandle {
 		s.Threads = scenarios.SameHandle
 	}

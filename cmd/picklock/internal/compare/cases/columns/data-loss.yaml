@@ -10,7 +10,6 @@ until: 16 leases
 grace: 12 leases
 black-box: true
 as-deployed: true
-resend-jitter: true
 compare:
   - name: old-clients
     draw: any-work

@@ -20,7 +20,6 @@ until: 16 leases
 grace: 12 leases
 black-box: true
 as-deployed: true
-resend-jitter: true
 compare:
   # The cuts at the start choose the server of each client. The later one of c1 marks it as hit by the fault.
   - name: follower
@@ -51,7 +50,6 @@ compare:
   # The follower of c1 is cut off for less than the sync limit, so it goes on answering pings, of which the leader does
   # not hear. A create of c1 commits just before its session expires, and the follower shows that node while it catches up.
   - name: catching-up
-    resend-jitter: false
     clients: 2
     program:
       c1: [wait 0.01 leases, lock until answered, write, unlock,

@@ -12,7 +12,6 @@ until: 16 leases
 grace: 12 leases
 black-box: true
 as-deployed: true
-resend-jitter: true
 compare:
   - name: silent
     draw: any-work
