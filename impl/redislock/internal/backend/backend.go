@@ -39,12 +39,12 @@ type Backend struct {
 	wakeups   *wakeups
 	renewals  *renewals
 	admission admission
-	leftovers *leftovers // nil in the catalogue, so that its saved runs keep their requests
+	leftovers *leftovers
 	grace
 
 	id        string
 	signature string    // ends the ID of each call
-	random    io.Reader // for the IDs of calls; nil in the catalogue, whose processes are never cloned
+	random    io.Reader // for the IDs of calls
 	serial    atomic.Int64
 	roundTrip atomic.Int64 // a slowly decaying maximum, in nanoseconds
 
@@ -83,8 +83,9 @@ func New(r *locker.Runtime, env impl.Environment, c Config, lockKey func(string)
 		return nil, err
 	}
 	b := &Backend{
-		Config: c, runtime: r, redis: env.Redis, lockKey: lockKey, id: id,
-		scripts: newQueueScripts(), heartbeat: min(c.Lease/3, time.Second), timeout: max(c.Lease/3, 2*time.Second),
+		Config: c, runtime: r, redis: env.Redis, lockKey: lockKey, id: id, random: env.Random,
+		leftovers: &leftovers{clock: r.Clock, byName: map[string]map[string]*claim{}},
+		scripts:   newQueueScripts(), heartbeat: min(c.Lease/3, time.Second), timeout: max(c.Lease/3, 2*time.Second),
 	}
 	if c.Process != "" {
 		b.signature = "@" + strings.ReplaceAll(c.Process, " ", "_")
@@ -98,10 +99,7 @@ func New(r *locker.Runtime, env impl.Environment, c Config, lockKey func(string)
 	if c.Grace > 0 {
 		b.useLedger()
 	}
-	if c.Pool != nil {
-		b.admission.client, b.random = c.Pool, env.Random
-		b.leftovers = &leftovers{clock: r.Clock, byName: map[string]map[string]*claim{}}
-	}
+	b.admission.client = c.Pool
 	b.wakeups = newWakeups(r, c.Prefix+id)
 	if _, subscribes := env.Redis.(impl.RedisSubscriber); subscribes {
 		b.wakeups.subscribe = b.subscribe
@@ -133,10 +131,9 @@ func (b *Backend) Acquire(ctx context.Context, name string, wait bool) (*locker.
 // Close implements locker.Backend.
 func (b *Backend) Close() error {
 	b.wakeups.disconnect()
-	if b.leftovers != nil { // the application may keep the closed Locker, so drop the cleanups that Close cut short
-		b.leftovers.close()
-		b.wakeups.removeAll()
-	}
+	// The application may keep the closed Locker, so drop the cleanups that Close cut short.
+	b.leftovers.close()
+	b.wakeups.removeAll()
 	return nil
 }
 

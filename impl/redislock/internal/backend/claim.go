@@ -65,11 +65,9 @@ func (b *Backend) newClaim(name string) *claim {
 // newCallID has a random part, because the clones of a process snapshot share the Locker's ID and its serial number.
 func (b *Backend) newCallID() string {
 	id := strconv.AppendInt(append(make([]byte, 0, 128), b.id...), b.serial.Add(1), 36)
-	if b.random != nil {
-		var draw [8]byte
-		_, _ = b.random.Read(draw[:]) // crypto/rand never fails
-		id = hex.AppendEncode(id, draw[:])
-	}
+	var draw [8]byte
+	_, _ = b.random.Read(draw[:]) // crypto/rand never fails
+	id = hex.AppendEncode(id, draw[:])
 	return string(append(id, b.signature...))
 }
 

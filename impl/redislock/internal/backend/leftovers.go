@@ -18,7 +18,6 @@ import (
 // long as anything pins it. An ordinary hold is never listed, since its key is gone when Release returns.
 //
 // The Locker's ID in a key is not enough to call it a leftover, because the clones of a process share that ID.
-// A nil value lists nothing.
 type leftovers struct {
 	clock clockwork.Clock
 
@@ -52,9 +51,6 @@ const maxRemembered = 1000
 var errLeftovers = errors.New("earlier calls of this Locker are still being removed from the queue; try again")
 
 func (l *leftovers) update(c *claim, change func(*leftover)) {
-	if l == nil {
-		return
-	}
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	change(&c.leftover)
@@ -161,9 +157,6 @@ func (l *leftovers) awaitRelease(ctx context.Context, c *claim) (ended bool) {
 
 // count returns the number of leftovers of a name, and the present value of l.releases.
 func (l *leftovers) count(name string) (claims int, releases uint64) {
-	if l == nil {
-		return 0, 0
-	}
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	l.forgetLocked()
