@@ -18,8 +18,7 @@ func (e *end) receive(p []byte) {
 	e.unread = append(e.unread, p...)
 }
 
-// scheduleRead wakes the reader a little later. That changes nothing that a waiter could notice. It still counts as a
-// change within punctualSpan, so that short runs keep their traces.
+// scheduleRead wakes the reader a little later. That changes nothing that a waiter could notice.
 func (e *end) scheduleRead() {
 	w := e.node.world
 	read := func() {
@@ -27,7 +26,7 @@ func (e *end) scheduleRead() {
 			e.flushUnread()
 		}
 	}
-	if !w.config.SkipIdleRounds || w.Now() < punctualSpan {
+	if !w.config.SkipIdleRounds {
 		w.At(w.Now()+coalescing, read)
 		return
 	}

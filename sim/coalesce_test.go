@@ -5,19 +5,15 @@ import (
 	"time"
 )
 
-// coalescedPolls has a waiter poll over the wire for an hour, and counts its attempts before and after punctualSpan.
-func coalescedPolls(t *testing.T, skipIdleRounds bool) (early, late int) {
+// coalescedPolls has a waiter poll over the wire for an hour, and counts its attempts.
+func coalescedPolls(t *testing.T, skipIdleRounds bool) (attempts int) {
 	t.Helper()
 	sent := func(point Point, m *Message) {
 		if point != PointSend {
 			return
 		}
 		m.From().Attempted()
-		if m.From().world.Now() < punctualSpan {
-			early++
-		} else {
-			late++
-		}
+		attempts++
 	}
 	config := Config{CoalesceReads: true, SkipIdleRounds: skipIdleRounds, Taps: []Tap{sent}}
 	result := Run(t, steady(config), func(w *World) {
@@ -40,13 +36,12 @@ func coalescedPolls(t *testing.T, skipIdleRounds bool) (early, late int) {
 		w.RunUntil(time.Hour, nil)
 	})
 	clean(t, result)
-	return early, late
+	return attempts
 }
 
 func TestCoalescedReadsLetAWaiterOversleep(t *testing.T) {
-	allEarly, allLate := coalescedPolls(t, false)
-	early, late := coalescedPolls(t, true)
-	if early != allEarly || late > 20 || allLate < 3000 {
-		t.Errorf("%d early attempts of %d, and %d late ones of %d", early, allEarly, late, allLate)
+	all, made := coalescedPolls(t, false), coalescedPolls(t, true)
+	if all < 3000 || made > 100 {
+		t.Errorf("%d attempts of %d", made, all)
 	}
 }

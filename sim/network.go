@@ -322,7 +322,7 @@ func (w *World) identify(m *Message) {
 			m.Unasked = announcer.Unasked(m.raw)
 		}
 	} else if m.kind == messageData {
-		m.words = append(m.words[:0], c.server.node.service.Describe(m.raw)...)
+		m.words = append(m.words[:0], describe(c.server.node.service, m.raw, !c.begun)...)
 		m.Args, m.first, c.begun = m.words, !c.begun, true
 	}
 	if messageClass(m.kind) == messageData {

@@ -20,9 +20,6 @@ type Oversleep struct {
 	Step time.Duration
 	// LongestStep ends that growth, for clients that must keep a session alive; 0 = nothing does.
 	LongestStep time.Duration
-	// ThroughAttempts lets a thread sleep through the attempts of another one of its machine. Otherwise two threads with
-	// short sleeps keep each other awake.
-	ThroughAttempts bool
 	// MachineTimers says that the waiters take all their timers from their machines' clocks, so that they can oversleep
 	// in a build that is not instrumented.
 	MachineTimers bool
@@ -207,7 +204,8 @@ func (n *Node) oversleeps(t *timer) bool {
 		w.noteOversleep(n)
 		return true
 	}
-	if !w.over.ThroughAttempts || !s.isSleep(t) || s.reply != nil {
+	// A thread sleeps through the attempts of another one, or two with short sleeps would keep each other awake.
+	if !s.isSleep(t) || s.reply != nil {
 		n.rouse()
 	}
 	if t.library {
@@ -268,7 +266,7 @@ func (w *World) holdsBack(e event) bool {
 			return true
 		}
 	}
-	if w.over.Oversleep == nil || !w.over.ThroughAttempts || m.Unasked {
+	if w.over.Oversleep == nil || m.Unasked {
 		n.rouse()
 	}
 	s.repliedAt = now

@@ -49,34 +49,31 @@ func (m *Message) setSender(sender any) {
 func (m *Message) Origin() *Origin { return m.origin }
 
 // Requests lists the whole requests in a message to a server. A pipeline has several.
-//
-// Unlike Args it always knows a Greeter's first request. Args stays what Describe makes of the bytes alone, because the
-// hashes and fault triggers of released seeds count by it.
 func (m *Message) Requests() (requests [][]string) {
 	service := m.Server().service
-	greeter, greets := service.(Greeter)
-	if greets = greets && m.first; len(m.Args) > 0 && !greets {
+	if len(m.Args) > 0 {
 		return [][]string{slices.Clone(m.Args)}
 	}
 	framer, framed := service.(Framer)
-	for rest := m.raw; framed && len(rest) > 0; greets = false {
+	for rest, first := m.raw, m.first; framed && len(rest) > 0; first = false {
 		n := framer.Frame(rest)
 		if n == 0 {
 			break
 		}
-		describe := service.Describe
-		if greets {
-			describe = greeter.DescribeFirst
-		}
-		if args := describe(rest[:n]); len(args) > 0 {
+		if args := describe(service, rest[:n], first); len(args) > 0 {
 			requests = append(requests, slices.Clone(args))
 		}
 		rest = rest[n:]
 	}
-	if requests == nil && len(m.Args) > 0 {
-		return [][]string{slices.Clone(m.Args)}
-	}
 	return requests
+}
+
+// describe puts a request into words. first says that it begins its connection.
+func describe(service Service, request []byte, first bool) []string {
+	if greeter, greets := service.(Greeter); greets && first {
+		return greeter.DescribeFirst(request)
+	}
+	return service.Describe(request)
 }
 
 // Payload is the bytes of a message. They are valid during the call of a Tap.

@@ -125,7 +125,6 @@ func (c *client) assumeLease(granted bool) time.Time {
 	if !granted || !c.run.entry.Guarantees.Leased {
 		return time.Time{}
 	}
-	c.process.Clock().Now() // under clock jitter each reading is a draw, which the hashes of released seeds count
 	if start := c.calls.Latest().Lease.Start(max(c.run.scenario.Servers, 1)); !start.IsZero() {
 		if end := start.Add(leaseKept(c.lease())); !c.run.entry.Guarantees.LeasePerCall || end.After(c.deadline) {
 			return end

@@ -126,7 +126,6 @@ func (r *run) oversleep(o Oversleep, oneWaiter bool) {
 	r.world.SetOversleep(&sim.Oversleep{
 		After: o.After, OneWaiter: oneWaiter, Step: step, MayBeLate: r.mayBeLate, Expiry: r.backend.nextExpiry,
 		OncePerChange: o.Brief, LongestStep: longestStep, MachineTimers: r.rules.oversleepsTimers && !r.entry.Library,
-		ThroughAttempts: s.Server == scenarios.ZooKeeperMachine, // released seeds on Redis keep their traces
 	})
 }
 

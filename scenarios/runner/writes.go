@@ -128,8 +128,8 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 	request, effect := r.log.Arrived(e.Conn), w.effect(machine, server, e)
 	by, call := r.clients[e.Conn], request.Call
 	effect.Demoted = demoted
-	w.date(server, effect, request)
 	w.addOwnership(machine, server, e, effect)
+	w.date(server, effect, request)
 	fact := history.Event{
 		Process: history.ProcessServer, Type: history.Info, F: history.Request, Key: r.lock,
 		Command: strings.ToUpper(e.Args[0]), Value: strings.Join(e.Args[1:], " "), Effect: effect,
@@ -169,8 +169,7 @@ func (w writeWatcher) meetsLock(e redis.Executed) bool {
 	return searches || slices.ContainsFunc(e.Keys(), w.run.isLockKey)
 }
 
-// addOwnership completes an effect by what tells the holders of a shared key apart. The deadlines of released seeds are
-// dated without it.
+// addOwnership completes an effect by what tells the holders of a shared key apart.
 func (w writeWatcher) addOwnership(machine *redis.Machine, server int, e redis.Executed, effect *history.Effect) {
 	for i := range effect.Keys {
 		k := &effect.Keys[i]

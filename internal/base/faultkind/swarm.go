@@ -3,10 +3,10 @@ package faultkind
 // Swarm is how a swarm draws the faults of one kind.
 type Swarm struct {
 	InAll bool   // "all" includes the kind
-	Draws []Draw // they share a random stream, so their order is part of every released seed
+	Draws []Draw // in the order in which they take from their random stream
 }
 
-// inAll is for the kinds of the first release. One more would change the faults of released seeds; use byName.
+// inAll is for a kind that "all" includes. One more would change what users' scenarios mean; use byName.
 func inAll(draws ...Draw) Swarm { return Swarm{true, draws} }
 
 // byName is for a kind that a swarm draws only if its pool names it.

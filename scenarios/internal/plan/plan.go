@@ -79,8 +79,10 @@ func fromSwarm(s *scenarios.Scenario, seed uint64) faults.Plan {
 	if s.Server == scenarios.ZooKeeperMachine && s.Replicas > 0 {
 		pool.Servers, pool.Ensemble = s.Ensemble(), true
 	}
-	// Released swarms draw Redis's kinds on any server. Such a fault is never injected, but its trigger is in the trace.
-	has := s.Topology() | faults.WithRedis | faults.WithCluster
+	has := s.Topology()
+	if s.Server == scenarios.RedisMachine {
+		has |= faults.WithCluster // the lock decides that, and not the scenario
+	}
 	pool.Kinds = slices.DeleteFunc(slices.Clone(s.Swarm), func(k faults.Kind) bool { return k.Needs()&^has != 0 })
 	for i := 1; i <= s.Clients; i++ {
 		pool.Clients = append(pool.Clients, scenarios.Client(i))

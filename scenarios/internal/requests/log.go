@@ -112,17 +112,13 @@ func (l *Log) attribute(r *Request, m Message) {
 			t.Renewals++
 		}
 	}
-	if r.Call == nil || r.Role == faults.Renewal && !l.Relayed {
-		return
-	}
-	if r.Beside = l.idle(m.Client); l.Relayed && len(r.Beside) == 1 {
-		// Role and Place stay, as the triggers of released seeds count by them.
-		r.Call, r.Sender, r.Relayed = r.Beside[0], r.Beside[0], true
+	if r.Call != nil && (r.Role != faults.Renewal || l.Relayed) {
+		r.Beside = l.idle(m.Client)
 	}
 }
 
 // mostLate is how many requests a call can leave to goroutines that outlive it. A goroutine that sends more is taken
-// for one of the client library, which that call happened to start. The triggers of released seeds count by this rule.
+// for one of the client library, which that call happened to start.
 const mostLate = 8
 
 // callOf is the call that a request counts for; nil if there is none.
@@ -136,7 +132,11 @@ func (l *Log) callOf(m Message) *Call {
 			return latest
 		}
 	}
-	if named && call.late <= mostLate {
+	if l.Relayed && named && !call.open() { // the shared goroutine now sends for a later call
+		if idle := l.idle(m.Client); len(idle) == 1 {
+			return idle[0]
+		}
+	} else if named && call.late <= mostLate {
 		return call
 	}
 	for _, t := range l.threads[m.Client] {
