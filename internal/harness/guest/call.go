@@ -56,19 +56,18 @@ func (c *call) perform(a *action, now time.Time) {
 		c.handle.machine.refuse("the lock calls lost without declaring that it does: set tellsLoss (Python: tells_loss)", "")
 	case !h.isLost:
 		h.isLost = true
-		close(h.lost)
+		c.handle.machine.process.Go("guest loss", func() { close(h.lost) })
 	}
 }
 
+// finish wakes the caller through Process.Go, which keeps the order of the guest's actions. One step can end the calls
+// of several threads, and they would otherwise race to start their timers.
 func (c *call) finish(result action) {
-	switch m := c.handle.machine; {
-	case c.finished: // the process exits after it
-	case m.isApplication: // after the work that the same step has begun or ended
-		m.process.Go("guest call", func() { c.result <- result })
-	default:
-		c.result <- result
+	if c.finished { // the process exits after it
+		return
 	}
 	c.finished = true
+	c.handle.machine.process.Go("guest call", func() { c.result <- result })
 }
 
 // invoke makes a call and waits for its result. A call that ignores its cancellation goes on, and its result counts.
