@@ -55,7 +55,7 @@ func TestReattachInAWorld(t *testing.T) {
 }
 
 // TestExpiryInAWorld cuts a client off for longer than its session lasts. The others see its node go by the server's
-// clock; the client learns of it when it comes back.
+// clock; the client learns of it with the first retransmission after the cut.
 func TestExpiryInAWorld(t *testing.T) {
 	got := world(t, 1, func(w *sim.World, m *Machine, note func(string, ...any)) {
 		p := w.NewNode(sim.NodeConfig{Name: "c1"}).Process()
@@ -84,7 +84,7 @@ func TestExpiryInAWorld(t *testing.T) {
 			note("event %v at %v", (<-watch).Type, w.Now().Round(time.Second))
 		})
 	})
-	wantNotes(t, got, []string{"event EventNodeDeleted at 12s", "expired at 30s", "exists false <nil>"})
+	wantNotes(t, got, []string{"event EventNodeDeleted at 12s", "expired at 39s", "exists false <nil>"})
 }
 
 // TestServerClockInAWorld: a step of the wall clock changes what nodes say of their times and no session; a fast

@@ -47,8 +47,9 @@ compare:
       cut zookeeper-replica2 for LENGTH silent WHEN
       down replica1 for 10ms WHEN
       down replica2 for 10ms WHEN
-  # The follower of c1 is cut off for less than the sync limit, so it goes on answering pings, of which the leader does
+  # The follower of c1 hears nothing for less than the sync limit, so it goes on answering pings, of which the leader does
   # not hear. A create of c1 commits just before its session expires, and the follower shows that node while it catches up.
+  # The silence is a delay, since after a cut the seed would draw its end.
   - name: catching-up
     clients: 2
     program:
@@ -59,7 +60,5 @@ compare:
       cut c1-zookeeper for 15 leases at start
       cut c1-replica2 for 15 leases at start
       cut c2-replica1 for 15 leases at start
-      cut replica1-zookeeper for 0.55 leases silent at 1.05 leases
-      cut replica1-replica2 for 0.55 leases silent at 1.05 leases
+      slow zookeeper>replica1 by 0.73 leases for 0.1 leases at 1.05 leases
       slow zookeeper>replica1 by 0.04 leases for 0.4 leases at 1.55 leases
-      slow zookeeper>replica1 by 0.05 leases for 0.1 leases at 1.55 leases
