@@ -27,6 +27,7 @@ func TestBoundsFollowFromAllowances(t *testing.T) {
 		"steps back add up": {
 			events: []allowed{{history.AllowSetBack, s}, {history.AllowSetBack, 2 * s}}, want: Bounds{8 * s, 5 * s},
 		},
+		"a retransmission":        {events: []allowed{{history.AllowRetransmission, s}}, want: Bounds{6 * s, 6 * s}},
 		"an overdue message":      {events: []allowed{{history.AllowOverdue, s}}, want: Bounds{6 * s, 5 * s}},
 		"the suite covers it":     {opaque: true, events: []allowed{{history.AllowOverdue, s}}, want: Bounds{5 * s, 10 * s}},
 		"a floor above the bound": {events: []allowed{{history.AllowHandshake, 9 * s}}, want: Bounds{9 * s, 5 * s}},
