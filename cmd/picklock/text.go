@@ -297,8 +297,8 @@ func showDivergence(out io.Writer, setup runner.Setup, dir string) {
 		cli.WriteLine(out, "", err.Error())
 		return
 	case difference == "":
-		fmt.Fprintf(out, "seed %d ran the same way %d times in one process; the difference was not reproduced\n",
-			setup.Seed, tries+1)
+		fmt.Fprintf(out, "seed %d ran the same way %d times in one process, so the difference is rare or needs the runs "+
+			"before it: repeat your whole command with --twice --jobs 1\n", setup.Seed, tries+1)
 		return
 	}
 	fmt.Fprintf(out, "seed %d of %s: %s\n", setup.Seed, setup.Implementation, difference)

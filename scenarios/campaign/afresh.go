@@ -46,7 +46,7 @@ func (f failure) shownBy(outcome *runner.Outcome) bool {
 // an earlier run has left there, so the first seed of each is repeated in a new process. If it does not fail there, the
 // result of all such seeds is unknown.
 func (p performer) runConfirmed(setup runner.Setup, t task) (*runner.Outcome, Tally) {
-	outcome, one := p.runSparingOnce(setup, t)
+	outcome, one := p.run(setup, t)
 	f, fails := failureOf(t, outcome, &one)
 	if p.afresh == nil || !fails {
 		return outcome, one

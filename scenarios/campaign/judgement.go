@@ -180,7 +180,8 @@ func (j *judging) failures() {
 	}
 	if n := j.row.Unstable.Seeds; n > 0 {
 		first := j.row.Unstable.First[0].Seed
-		j.add(NotDeterministic, KindUnstable, one(first), "seed %d ran differently when it was run again%s", first, others(n))
+		j.add(NotDeterministic, KindUnstable, one(first), "seed %d ran differently when it was run again%s; to show that "+
+			"again, it may need several tries, or the seeds before it in one worker", first, others(n))
 	}
 }
 

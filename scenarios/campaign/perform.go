@@ -20,7 +20,6 @@ import (
 type performer struct {
 	scenarios map[string]*scenarios.Scenario // by their text
 	shown     map[shown]uint64               // the first seed here that showed something
-	confirmed map[shown]uint64               // see runSparingOnce
 	afterRun  func()
 	afresh    func(run func()) error // see Worker.Afresh
 	doubts    map[failure]string     // the results of repeat
@@ -35,7 +34,6 @@ type shown struct {
 func newPerformer() performer {
 	return performer{
 		scenarios: map[string]*scenarios.Scenario{}, shown: map[shown]uint64{}, doubts: map[failure]string{},
-		confirmed: map[shown]uint64{},
 	}
 }
 
@@ -137,10 +135,6 @@ func (p performer) run(setup runner.Setup, t task) (*runner.Outcome, Tally) {
 	// These spare the second run the attempts that the first has discarded.
 	setup.Unrecovered, setup.Oversleep = outcome.Unrecovered, cmp.Or(outcome.Oversleep, setup.Oversleep)
 	setup.WholeFlood = setup.WholeFlood || outcome.CutShort == ""
-	setup.Rerun = runner.RerunAlways
-	if outcome.Unconfirmed {
-		setup.Rerun = runner.RerunNever
-	}
 	again := p.attempt(setup)
 	// ErrShared names what the first run left. A starved rerun is no evidence of nondeterminism.
 	if errors.Is(again.Err, lockcode.ErrShared) || errors.Is(again.Err, lockcode.ErrStarved) {

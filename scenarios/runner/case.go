@@ -36,8 +36,6 @@ type testCase struct {
 	clockOffset time.Duration
 	// evidenceAt, if set, ends the evidence then.
 	evidenceAt time.Duration
-	// stepBudget ends a rerun after so many of the simulator's events; 0 = nothing does.
-	stepBudget int
 }
 
 func newCase(setup Setup) (*testCase, error) {

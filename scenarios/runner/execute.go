@@ -83,7 +83,6 @@ type recording struct {
 	warnings   []warning.Finding
 	recovery   recovery
 	gap        gap
-	steps      int // the simulator's events
 	// hindered are the machines with an open call that a fault still affected at the end.
 	hindered []string
 	overdue  []warning.OverdueCall
@@ -139,7 +138,6 @@ func (r *run) execute(t *testing.T) *recording {
 	if r.injector != nil {
 		o.Strikes = r.injector.Strikes()
 	}
-	rec.steps = r.runaway.allSteps
 	r.measureLoad(o)
 	r.backend.finish()
 	rec.history, rec.requests, rec.blocked = &r.recorder.history, r.recorder.log.All, result.Blocked

@@ -58,9 +58,6 @@ func (r *run) stopRunaway() {
 	w := &r.runaway
 	w.allSteps++
 	w.steps = w.allSteps - r.world.OwnEvents()
-	if w.allSteps == r.stepBudget {
-		r.fail(errCostlyRerun)
-	}
 	if w.steps < max(w.nextCensus, r.eventLimit/firstCensusPart) || !r.policy.contain || !r.rules.limitsSteps {
 		return
 	}

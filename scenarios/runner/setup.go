@@ -44,7 +44,6 @@ type Setup struct {
 	Decisions []strategy.Decision
 	Trace     sim.TraceMode
 	Oversleep Oversleep `json:",omitzero"`
-	Rerun     Rerun     `json:",omitzero"`
 
 	// WholeFlood keeps a flood of requests from ending the run, see Outcome.CutShort. Set it if the violation may be
 	// accepted.
@@ -94,8 +93,6 @@ type Outcome struct {
 	Decisions []strategy.Decision
 	// Oversleep is what a setup needs to make this run with these decisions; zero if no waiter overslept.
 	Oversleep Oversleep `json:",omitzero"`
-	// Unconfirmed says that a late waiter can have caused a violation, and that Setup.Rerun has left out the rerun.
-	Unconfirmed bool `json:",omitempty"`
 	// Steps are those that the threads began, thread by thread; nil without a full trace.
 	Steps []StepStart `json:",omitempty"`
 	// Marks counts how often the run came to where locks break, in the order of strategy.AllMarks.

@@ -1,26 +1,10 @@
 package runner
 
 import (
-	"errors"
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
 )
-
-// Rerun says when a violation that a late waiter can have caused is confirmed by a sparing rerun.
-type Rerun int
-
-// If the rerun is left out, the outcome is Unconfirmed.
-const (
-	RerunAlways Rerun = iota
-	RerunIfCheap
-	RerunNever
-)
-
-// A rerun is cheap if it exceeds the events of the first run by less than this part of their limit.
-const cheapRerunPart = 500
-
-var errCostlyRerun = errors.New("the rerun has exceeded its budget")
 
 // decide records and checks the case. A violation that a late waiter can have caused does not count: the case is run
 // again, sparingly for the time in which the property is checked.
@@ -32,13 +16,8 @@ func (c *testCase) decide(t *testing.T) (*recording, *Outcome) {
 		if sparing == c.setup.Oversleep {
 			return c.withProbeCalls(t, rec)
 		}
-		again := c.rerun(t, sparing, rec.steps)
-		if again == nil {
-			rec, outcome := c.withProbeCalls(t, rec)
-			outcome.Unconfirmed = true
-			return rec, outcome
-		}
-		rec = again
+		c.setup.Oversleep = sparing
+		rec = c.record(t)
 	}
 }
 
@@ -55,24 +34,4 @@ func (c *testCase) oversleepToConfirm(rec *recording) Oversleep {
 		used.UntilHeal = true
 	}
 	return used
-}
-
-// rerun changes how the case oversleeps, and records it again. If Setup.Rerun forbids that, it returns nil and leaves
-// the case as it was.
-func (c *testCase) rerun(t *testing.T, sparing Oversleep, firstSteps int) *recording {
-	if c.setup.Rerun == RerunNever {
-		return nil
-	}
-	changed := *c
-	changed.setup.Oversleep = sparing
-	if c.setup.Rerun == RerunIfCheap {
-		changed.stepBudget = firstSteps + c.stepLimit()/cheapRerunPart
-	}
-	rec := changed.record(t)
-	if errors.Is(rec.outcome.Err, errCostlyRerun) {
-		return nil
-	}
-	changed.stepBudget = 0
-	*c = changed
-	return rec
 }

@@ -94,15 +94,15 @@ func TestPollersAreAffordable(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		setup.Oversleep, setup.Rerun = runner.Oversleep{After: 2}, runner.RerunIfCheap
+		setup.Oversleep = runner.Oversleep{After: 2}
 		late, err := play(l, setup, sim.HashOnly)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if late.violated != punctual.violated || late.Unconfirmed != (r.design == tightPoller) {
-			t.Errorf("violated: %t, want %t; unconfirmed: %t", late.violated, punctual.violated, late.Unconfirmed)
+		if late.violated != punctual.violated {
+			t.Errorf("violated: %t, want %t", late.violated, punctual.violated)
 		}
-		if 2*late.Events > punctual.Events {
+		if r.design != tightPoller && 2*late.Events > punctual.Events { // its violation needs the sparing rerun
 			t.Errorf("%d events, and %d without oversleeping", late.Events, punctual.Events)
 		}
 	})
