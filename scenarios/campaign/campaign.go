@@ -283,6 +283,8 @@ type underway struct {
 	violated  int // rows that are finished and have a violation
 	// crashes counts the crashed seeds of each lock; -1 once another seed has ended.
 	crashes map[string]int
+	// halting has the locks that begin no further block, since one has come back that halts them.
+	halting map[string]bool
 	sighted map[lockDefect]bool
 	// untestable has the locks for which such a seed has been announced.
 	untestable map[string]bool
@@ -306,6 +308,7 @@ type rowRun struct {
 	cursor   int            // the next place to begin
 	counted  int            // the seeds before this place are in the tally
 	waiting  map[int]*Tally // by their first places: blocks that have come before one that goes before them
+	halts    map[int]bool   // for those that are not from the journal: whether they halt the lock
 	kept     []span         // blocks beyond the cursor that the journal had
 	finished bool
 }
@@ -319,12 +322,16 @@ func (c *Campaign) begin(ctx context.Context) (*underway, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &underway{Campaign: c, crashes: map[string]int{}, sighted: map[lockDefect]bool{}, untestable: map[string]bool{}}
+	r := &underway{
+		Campaign: c, crashes: map[string]int{}, halting: map[string]bool{}, sighted: map[lockDefect]bool{},
+		untestable: map[string]bool{},
+	}
 	for i, row := range rows {
 		from, to := c.Shard.places(row.Seeds.Len())
 		row.Tally = newTally(row)
 		r.rows = append(r.rows, &rowRun{
 			Row: row, number: i, from: from, to: to, cursor: from, counted: from, waiting: map[int]*Tally{},
+			halts: map[int]bool{},
 		})
 		r.all += to - from
 	}
@@ -407,14 +414,21 @@ func (r *underway) checked(row *rowRun) int {
 // turn is the row whose turn it is: the first that has a block to begin or, if they take turns, the one that is
 // furthest behind; nil = all that count were begun.
 func (r *underway) turn() (turn *rowRun) {
-	evenly := r.TakeTurns || r.Enough != nil || r.Until != nil
 	for _, row := range r.rows {
-		behind := turn == nil || evenly && row.position(row.cursor-row.from).before(turn.position(turn.cursor-turn.from))
-		if row.cursor < row.to && r.counts(row, row.cursor) && behind {
+		behind := turn == nil || r.rank(row, row.cursor).before(r.rank(turn, turn.cursor))
+		if row.cursor < row.to && r.counts(row, row.cursor) && behind && !r.halting[row.Implementation] {
 			turn = row
 		}
 	}
 	return turn
+}
+
+// rank is the position of a seed in the order in which blocks begin.
+func (r *underway) rank(row *rowRun, place int) position {
+	if r.TakeTurns || r.Enough != nil || r.Until != nil {
+		return row.position(place - row.from)
+	}
+	return position{row: row.number, place: place}
 }
 
 func closed(c <-chan struct{}) bool {
@@ -437,12 +451,12 @@ func (r *underway) stop() {
 	r.settle()
 }
 
-// halt ends a row before a place, and begins no further block of its lock.
-func (r *underway) halt(halted *rowRun, end int) {
-	halted.to = min(halted.to, end)
+// halt ends the rows of a lock with the seeds that are counted. Later blocks that other workers have run do not count,
+// or the result would depend on how many workers there are.
+func (r *underway) halt(lock string) {
 	for _, row := range r.rows {
-		if row.Implementation == halted.Implementation && row.cursor < row.to {
-			row.Interrupted, row.to = true, row.cursor
+		if row.Implementation == lock && row.counted < row.to {
+			row.Interrupted, row.to = true, row.counted
 		}
 	}
 }
@@ -486,10 +500,10 @@ func (r *underway) absorb(a answer) error {
 			return err
 		}
 	}
-	if end := a.Place + a.Ran; a.Halt || r.onlyCrashes(row.Implementation, &a.Tally) {
-		row.Interrupted = row.Interrupted || !a.Halt && end < row.to // the crashes may be accepted
-		r.halt(row, end)
+	if a.Halt {
+		r.halting[row.Implementation] = true
 	}
+	row.halts[a.Place] = a.Halt
 	row.waiting[a.Place] = &a.Tally
 	row.Elapsed += a.took
 	r.done += a.Ran
@@ -512,9 +526,7 @@ func (r *underway) settle() {
 		settled = false
 		for _, row := range r.rows {
 			for block := row.waiting[row.counted]; block != nil && r.due(row); block = row.waiting[row.counted] {
-				delete(row.waiting, row.counted)
-				row.count(row.counted, block)
-				row.counted += block.Ran
+				r.countNext(row, block)
 				settled = true
 			}
 			if !row.finished && row.counted >= row.to {
@@ -524,13 +536,39 @@ func (r *underway) settle() {
 	}
 }
 
-// due reports whether the next seeds of a row can be counted. Where a seed can end the campaign, all before them have
-// to be counted first, in the order in which rows take turns: one of these may end it.
+// countNext counts the next block of a row, which may halt its lock.
+func (r *underway) countNext(row *rowRun, block *Tally) {
+	place := row.counted
+	halts, ranNow := row.halts[place]
+	delete(row.halts, place)
+	delete(row.waiting, place)
+	row.count(place, block)
+	row.counted += block.Ran
+	if halts {
+		row.to = row.counted // the block itself says why the row ends
+		r.halt(row.Implementation)
+	} else if ranNow && r.onlyCrashes(row.Implementation, block) { // a resumed campaign goes on
+		r.halt(row.Implementation)
+	}
+}
+
+// due reports whether the next seeds of a row can be counted. Those that began before them are counted first if they
+// can end the row: any seed in a search, and otherwise those of its lock.
 func (r *underway) due(row *rowRun) bool {
 	earlier := func(other *rowRun) bool {
-		return other.counted < other.to && other.position(other.counted).before(row.position(row.counted))
+		return (r.Until != nil || other.Implementation == row.Implementation) && other.counted < other.to &&
+			r.rank(other, other.counted).before(r.rank(row, row.counted))
 	}
-	return r.counts(row, row.counted) && (r.Until == nil || !slices.ContainsFunc(r.rows, earlier))
+	return row.counted < row.to && r.counts(row, row.counted) && !slices.ContainsFunc(r.rows, earlier)
+}
+
+// isAnswered reports whether all blocks of a row have come back, counted or not.
+func (row *rowRun) isAnswered() bool {
+	place := row.counted
+	for place < row.to && row.waiting[place] != nil {
+		place += row.waiting[place].Ran
+	}
+	return place >= row.to
 }
 
 // finish judges a row. Blocks that still wait for one before them count as well, if the campaign was broken off.
@@ -596,7 +634,7 @@ func (r *underway) end(interrupted bool) []*Row {
 			}
 			row.Judgement = judge(row.Row)
 		} else if !row.finished {
-			row.Interrupted = interrupted
+			row.Interrupted = interrupted && !row.isAnswered()
 			r.finish(row)
 		}
 		if row.Judgement.Conclusion != AsExpected {

@@ -106,7 +106,7 @@ func (c *Campaign) Judge(budgeted bool) ([]*Row, error) {
 		return nil, err
 	}
 	for _, row := range r.rows {
-		row.EndedEarly = budgeted && !row.finished
+		row.EndedEarly = budgeted && !row.isAnswered()
 	}
 	return r.end(!budgeted), nil
 }

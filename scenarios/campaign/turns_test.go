@@ -8,7 +8,7 @@ import (
 func TestEnumeratedCasesTakeLongerTurns(t *testing.T) {
 	r := &underway{
 		Campaign: &Campaign{TakeTurns: true},
-		rows:     []*rowRun{{to: 8, pace: pace{perTurn: 3, until: 6}}, {number: 1, to: 4}},
+		rows:     []*rowRun{{Row: &Row{}, to: 8, pace: pace{perTurn: 3, until: 6}}, {Row: &Row{}, number: 1, to: 4}},
 	}
 	var got []int
 	for row := r.turn(); row != nil; row = r.turn() {
