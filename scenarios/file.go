@@ -52,7 +52,6 @@ var keys = unlessDrawn([]key{
 	choice("as-deployed", func(s *Scenario) *bool { return &s.AsDeployed }, false, true),
 	choice("unexcused", func(s *Scenario) *bool { return &s.Unexcused }, false, true),
 	timingKey,
-	choice("stagger-failures", func(s *Scenario) *bool { return &s.StaggerFailures }, false, true),
 	choice("cases", func(s *Scenario) *Cases { return &s.Cases }, "", Crossed, Extreme, Generated, Enumerated),
 	surveyKey,
 	conditionsKey,
@@ -152,6 +151,7 @@ var keys = unlessDrawn([]key{
 	// Saved runs have these. Every run now has what they switched on.
 	ignored("real-timing"),
 	ignored("resend-jitter"),
+	ignored("stagger-failures"),
 })
 
 func keyNames() []string {

@@ -43,8 +43,6 @@ type Scenario struct {
 	// DefaultZooKeeper gives ZooKeeper its default tick and sync limit where the scenario allows that, and has the seed
 	// draw the phase of the tick and the ages of the sessions. Its key is "timing: 3".
 	DefaultZooKeeper bool
-	// StaggerFailures keeps the connections of a built-in Redis lock from failing in the same instant.
-	StaggerFailures bool
 	// IdleConnections is how many each go-redis client that picklock makes opens before its first command.
 	IdleConnections int
 

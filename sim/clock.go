@@ -390,7 +390,7 @@ func (t *timer) start(d, period time.Duration) bool {
 	t.generation++
 	t.deadline = min(p.node.clock.readMonotonic(now)+min(max(int64(d), 0), farFuture), farFuture)
 	p.addTimer(t)
-	w.askLocked(item{class: itemTimer, process: p, timer: t})
+	w.askLocked(item{class: itemTimer, process: p, asker: goroutineNumber(), timer: t})
 	return was
 }
 

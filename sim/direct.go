@@ -23,8 +23,8 @@ func (timeoutError) Is(target error) bool { return target == os.ErrDeadlineExcee
 
 // DirectClient sends requests to one Service machine over the direct transport: the same links, faults and trace as a
 // wire connection, without encoding. It keeps a pool of connections as client libraries do: a call takes a free one or
-// opens another. For any goroutine of its incarnation; goroutines that can be woken within one instant do better with a
-// client each, since nothing but chance says which of them gets which connection of the pool.
+// opens another. For any goroutine of its incarnation; goroutines that can be woken within one instant need a client
+// each, or Process.Turn, since nothing but chance says which of them gets which connection of the pool.
 type DirectClient struct {
 	process *Process
 	address string

@@ -53,10 +53,10 @@
 //   - Whatever is held while waiting for the network or for a timer is a one-slot channel, not a sync.Mutex: a
 //     goroutine that waits for a mutex is not at rest, so time stands still, and the run ends with an error.
 //   - Goroutines of one machine that are woken within one instant run in parallel. Their requests are put in order by
-//     connection, their timers by deadline, their reports by the lane of [Process.Do]. Two that dial the same machine,
-//     or share one DirectClient, or start equal timers within one instant, are told apart by chance alone; such
-//     goroutines have to differ in nothing, or wait for each other. Process.Go starts one after the other for that
-//     reason.
+//     connection, their timers by deadline, and their reports by the lane of [Process.Do]. Among equal timers, dials
+//     and calls of Process.Go, the goroutine that the engine started first comes first. Only chance orders what they
+//     do to memory that they share, such as a client's pool, so they call [Process.Turn] before that.
+//   - Timers of package time that end in one instant fire in no fixed order, except in a build with machine clocks.
 //   - What the whole world shares, such as a history, is written through Process.Do.
 //   - After a crash, calls into the world fail with [ErrCrashed], channels of timers deliver, the functions of
 //     AfterFunc run and Sleep does not return, so that every goroutine comes to its end; none of it has an effect any

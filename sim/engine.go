@@ -14,8 +14,10 @@ type item struct {
 	class   itemClass
 	process *Process
 	lane    uint64
+	asker   uint64 // see task.number; 0 for what must stay in the order of calls
 	action  func()
 	start   *goroutine
+	turn    chan struct{}
 	timer   *timer
 	call    *directConn
 	wire    *wireConn // sends the next length bytes of what it has pending, or its end
@@ -29,14 +31,14 @@ type itemClass uint8
 
 const (
 	itemAction itemClass = iota
-	itemStart
+	itemStart            // also a turn
 	itemTimer
 	itemDial
 	itemSend
 )
 
-// compare orders by class, machine, and within these by deadline (timers) or lane. What is equal stays in order of
-// calls, which only is an order when one goroutine made them.
+// compare orders by class, machine, deadline (timers) or lane, and goroutine. What is equal stays in order of calls,
+// which only is an order when one goroutine made them.
 func (it *item) compare(o *item) int {
 	if it.class != o.class {
 		return cmp.Compare(it.class, o.class)
@@ -48,9 +50,9 @@ func (it *item) compare(o *item) int {
 		return cmp.Compare(it.process.incarnation, o.process.incarnation)
 	}
 	if it.class == itemTimer {
-		return cmp.Compare(it.timer.deadline, o.timer.deadline)
+		return cmp.Or(cmp.Compare(it.timer.deadline, o.timer.deadline), cmp.Compare(it.asker, o.asker))
 	}
-	return cmp.Compare(it.lane, o.lane)
+	return cmp.Or(cmp.Compare(it.lane, o.lane), cmp.Compare(it.asker, o.asker))
 }
 
 // ask queues an item for the engine. For any goroutine.
@@ -257,6 +259,9 @@ func (w *World) take(it *item) {
 	case it.start != nil:
 		// One after the other: what one asks for first is in the outbox before the next one runs.
 		it.process.launch(it.start)
+		w.rest()
+	case it.turn != nil:
+		close(it.turn)
 		w.rest()
 	default:
 		it.action()

@@ -769,7 +769,9 @@ func (p *Process) dial(address string, transport func(*end)) error {
 	c := p.connTo(server)
 	c.host = host
 	transport(&c.client)
-	p.node.world.ask(item{class: itemDial, process: p, lane: uint64(server.number), action: c.begin})
+	p.node.world.ask(item{
+		class: itemDial, process: p, lane: uint64(server.number), asker: goroutineNumber(), action: c.begin,
+	})
 	return nil
 }
 

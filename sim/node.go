@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -277,6 +278,7 @@ type Process struct {
 	dead        atomic.Bool
 	afterDeath  atomic.Int64
 	running     []*goroutine // guarded by World.mutex
+	launched    uint64       // goroutines so far; guarded by World.mutex
 	active      []*timer     // guarded by World.mutex
 	idle        []*timer     // of Sleep, for the next one; guarded by World.mutex
 	random      *Stream      // see machineRandom; guarded by World.mutex
@@ -318,7 +320,19 @@ func (p *Process) Go(label string, f func()) {
 		return
 	}
 	g := &goroutine{label: label, process: p, function: f, task: p.inherited()}
-	p.node.world.ask(item{class: itemStart, process: p, start: g})
+	p.node.world.ask(item{class: itemStart, process: p, asker: goroutineNumber(), start: g})
+}
+
+// Turn waits until all other goroutines are blocked, and takes no simulated time. Say one event wakes two goroutines,
+// and each then calls a client library that they share. If they call Turn first, the older one always goes first.
+func (p *Process) Turn() {
+	turn := make(chan struct{})
+	p.node.world.ask(item{class: itemStart, process: p, asker: goroutineNumber(), turn: turn})
+	// ranked: both end the wait, and nothing that follows a crash has an effect
+	select {
+	case <-turn:
+	case <-p.context.Done():
+	}
 }
 
 // Do queues f to run on the engine's goroutine before the next event, and before anything is sent that was asked for
@@ -338,8 +352,9 @@ type goroutine struct {
 	label    string
 	process  *Process
 	function func()
-	task     *task // nil = its own
+	task     *task // of who started it; nil = that of the process
 	place    int   // in process.running
+	number   uint64
 }
 
 // launch starts a goroutine now. Also in a crashed incarnation, where a timer's function may be what others wait for.
@@ -351,7 +366,8 @@ func (p *Process) launch(g *goroutine) {
 }
 
 func (p *Process) launchLocked(g *goroutine) {
-	g.place = len(p.running)
+	p.launched++
+	g.place, g.number = len(p.running), p.launched
 	p.running = append(p.running, g)
 	p.node.world.dirty.Store(true)
 	go g.run()
@@ -363,10 +379,7 @@ func (p *Process) launchLocked(g *goroutine) {
 func (g *goroutine) run() {
 	defer g.end()
 	growStack()
-	if g.task == nil {
-		g.task = g.process.own
-	}
-	g.task.enter()
+	cmp.Or(g.task, g.process.own).numbered(g.number).enter()
 	g.function()
 	runtime.KeepAlive(g)
 }

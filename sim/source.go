@@ -20,7 +20,7 @@ func SentFrom(stack []runtime.Frame) (end func()) {
 	if before == nil {
 		return func() {}
 	}
-	t := before.process.newTask(before.purpose)
+	t := before.numbered(before.number)
 	t.origin = &Origin{Stack: stack, Purpose: before.purpose, Foreign: true}
 	t.enter()
 	return before.enter

@@ -14,6 +14,9 @@ type task struct {
 	process *Process
 	purpose any     // nil = only the machine is known
 	origin  *Origin // see SentFrom
+	// number counts the goroutines that the engine has started on the machine, up to this one. It orders what several
+	// of them ask for in one instant. A goroutine from a go statement has the number of its parent.
+	number uint64
 }
 
 // labels mirrors what a goroutine's labels are to package pprof; TestLabels sees that the mirror is true.
@@ -46,6 +49,21 @@ func (p *Process) newTask(purpose any) *task {
 	return t
 }
 
+// numbered returns a copy of the task for a new goroutine.
+func (t *task) numbered(number uint64) *task {
+	copied := t.process.newTask(t.purpose)
+	copied.origin, copied.number = t.origin, number
+	return copied
+}
+
+// goroutineNumber is the number of the calling goroutine's task, or 0.
+func goroutineNumber() uint64 {
+	if t := currentTask(); t != nil {
+		return t.number
+	}
+	return 0
+}
+
 // enter makes the calling goroutine work for the task.
 func (t *task) enter() { setProfLabel(unsafe.Pointer(t)) }
 
@@ -53,7 +71,9 @@ func (t *task) enter() { setProfLabel(unsafe.Pointer(t)) }
 // has it as Message.Purpose, also after end.
 func (p *Process) Work(purpose any) (end func()) {
 	before := getProfLabel()
-	p.newTask(purpose).enter()
+	t := p.newTask(purpose)
+	t.number = goroutineNumber()
+	t.enter()
 	return func() { setProfLabel(before) }
 }
 

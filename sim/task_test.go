@@ -60,7 +60,7 @@ func TestLabels(t *testing.T) {
 	Run(t, Config{Seed: 1}, func(w *World) {
 		p := w.NewNode(NodeConfig{Name: "c1"}).Process()
 		p.Go("main", func() {
-			if currentTask() != p.own {
+			if currentTask().process != p {
 				t.Error("the task of a goroutine is not that of its machine")
 			}
 			var goroutines strings.Builder

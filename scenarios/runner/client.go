@@ -372,7 +372,7 @@ func timeoutOf(lock impl.Lock, step scenarios.Step, wait time.Duration) time.Dur
 }
 
 // settled lets things settle after an error of the lock: one that is part of the client library returns what that said
-// at once, see settledZooKeeper.
+// at once, see orderedZooKeeper.
 func (c *client) settled(err error) {
 	if err != nil && !c.stopped() {
 		c.link.settle(err)

@@ -3,55 +3,66 @@ package runner
 import (
 	"context"
 	"net"
-	"sync/atomic"
+	"sync"
 	"time"
+
+	"github.com/picklock-dev/picklock/sim"
 )
 
 type dialFunc = func(ctx context.Context, network, address string) (net.Conn, error)
 
-// redisDialer is for the go-redis clients of a built-in lock.
+// staggeredDialer opens the go-redis connections of a built-in lock, which never report two failures in one instant.
 //
-// A lock on several servers has requests that fail in the same instant. go-redis retries them after timers of the
-// runtime, which fire in no fixed order outside the instrumented build. So connection n reports a failure n nanoseconds
-// late, and the retries do not race for connections. The scenario must ask for this, so that a run that was saved
-// without it keeps its trace.
+// go-redis retries after timers of the runtime. Outside the instrumented build, two of those with one deadline fire in
+// no fixed order, and the retries would race for connections.
+type staggeredDialer struct {
+	world   *sim.World
+	process *sim.Process
+
+	mutex sync.Mutex    // never held across a wait
+	free  time.Duration // the first instant that no failure has
+}
+
 func (c *client) redisDialer() dialFunc {
-	process := c.process
-	if !c.run.scenario.StaggerFailures {
-		return process.Dial
+	d := &staggeredDialer{world: c.run.world, process: c.process, free: c.run.world.Now()}
+	return d.dial
+}
+
+func (d *staggeredDialer) dial(ctx context.Context, network, address string) (net.Conn, error) {
+	conn, err := d.process.Dial(ctx, network, address)
+	if err != nil {
+		return nil, d.stagger(err)
 	}
-	var dials atomic.Int64
-	return func(ctx context.Context, network, address string) (net.Conn, error) {
-		conn := staggeredConn{machine: process.Context(), delay: time.Duration(dials.Add(1))}
-		var err error
-		conn.Conn, err = process.Dial(ctx, network, address)
-		if err != nil {
-			return nil, conn.stagger(err)
-		}
-		return conn, nil
+	return staggeredConn{conn, d}, nil
+}
+
+// stagger returns an error in an instant of its own, if need be some nanoseconds late.
+func (d *staggeredDialer) stagger(err error) error {
+	if err == nil || d.process.Context().Err() != nil {
+		return err
 	}
+	d.process.Turn()
+	now := d.world.Now()
+	d.mutex.Lock()
+	at := max(now, d.free)
+	d.free = at + 1
+	d.mutex.Unlock()
+	time.Sleep(at - now) //nolint:forbidigo // this is the simulated clock that go-redis uses
+	return err
 }
 
 type staggeredConn struct {
 	net.Conn
 
-	machine context.Context
-	delay   time.Duration
+	dialer *staggeredDialer
 }
 
 func (c staggeredConn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
-	return n, c.stagger(err)
+	return n, c.dialer.stagger(err)
 }
 
 func (c staggeredConn) Write(p []byte) (int, error) {
 	n, err := c.Conn.Write(p)
-	return n, c.stagger(err)
-}
-
-func (c staggeredConn) stagger(err error) error {
-	if err != nil && c.machine.Err() == nil {
-		time.Sleep(c.delay) //nolint:forbidigo // this is the simulated clock that go-redis uses
-	}
-	return err
+	return n, c.dialer.stagger(err)
 }

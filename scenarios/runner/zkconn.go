@@ -3,7 +3,6 @@ package runner
 import (
 	"context"
 	"crypto/rand"
-	"hash/fnv"
 	"io"
 	"net"
 	"slices"
@@ -15,7 +14,6 @@ import (
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/zklock"
 	"github.com/picklock-dev/picklock/scenarios"
-	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 	"github.com/picklock-dev/picklock/scenarios/internal/session"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -39,7 +37,7 @@ func (l *zooKeeperLink) open(context.Context) {
 	}
 }
 
-func (l *zooKeeperLink) settle(error) { l.client.settle(callSettles) }
+func (l *zooKeeperLink) settle(error) { l.client.process.Turn() }
 
 func (l *zooKeeperLink) session() (time.Time, bool) {
 	return l.sessions.Until(leaseKept), true
@@ -96,36 +94,13 @@ func (l *zooKeeperLink) dial() error {
 		return err
 	}
 	context.AfterFunc(p.Context(), conn.Close)
-	l.conn, l.events = conn, zklock.Watch(c.late(events), func(f func()) { p.Go("events", f) })
+	l.conn, l.events = conn, zklock.Watch(events, func(f func()) { p.Go("events", f) })
 	return nil
-}
-
-// eventDelay is how long news of the connection take from the library to the locks. When a session is attached again,
-// the library sets its watches from a goroutine of its own; a lock that heard of it in the same instant would race with
-// that, and which request goes first would be chance.
-const eventDelay = 100 * time.Microsecond
-
-// late passes events on after eventDelay.
-func (c *client) late(events <-chan zk.Event) <-chan zk.Event {
-	out := make(chan zk.Event, cap(events))
-	c.process.Go("late events", func() {
-		defer close(out)
-		for event := range events {
-			c.process.Clock().Sleep(eventDelay)
-			out <- event
-		}
-	})
-	return out
 }
 
 // hosts has a client try the servers in an order of its own, as the library does.
 func (c *client) hosts() zk.HostProvider {
-	settle := func() {
-		if !c.stopped() { // else it would end the library's goroutine, for which others wait
-			c.settle(librarySettles)
-		}
-	}
-	return &hosts{names: c.shuffledEnsemble(), next: -1, last: -1, settle: settle, eager: c.run.rules.reconnectsEagerly}
+	return &hosts{names: c.shuffledEnsemble(), next: -1, last: -1, settle: c.process.Turn, eager: c.run.rules.reconnectsEagerly}
 }
 
 func (c *client) shuffledEnsemble() []string {
@@ -164,99 +139,6 @@ func (h *hosts) Next() (server string, retryStart bool) {
 	}
 	h.last = max(h.last, 0)
 	return h.names[h.next] + zooKeeperPort, retryStart
-}
-
-// settledZooKeeper is a connection to ZooKeeper on which a call that the client library refused, because a connection
-// is gone, returns a little later: in the same instant the library may still be refusing all that waits to be sent, and
-// whether it took a new request for one of these would be chance.
-type settledZooKeeper struct {
-	*zk.Conn
-	*replyTimeout
-	client *client
-	makers *sync.Map // see queue
-}
-
-// Library is the connection of the library, for a lock that is part of it.
-func (s settledZooKeeper) Library() *zk.Conn { return s.Conn }
-
-// How long it takes for things to settle: for the library before it refuses what waits, for a call that it refused, and
-// what each of several calls that are refused in one instant takes more, lest their timers meet.
-const (
-	librarySettles = 50 * time.Microsecond
-	callSettles    = 110 * time.Microsecond
-	settleSpread   = 61 // steps of a microsecond
-)
-
-// settle passes a span, or what is left until the end of the machine.
-func (c *client) settle(span time.Duration) {
-	_ = impl.Sleep(c.process.Context(), c.process.Clock(), span)
-}
-
-// settleCall settles after a call that came to an error. What was called decides how long it takes.
-func (c *client) settleCall(call string, err error) {
-	switch err {
-	case zk.ErrNoServer, zk.ErrConnectionClosed, zk.ErrClosing, zk.ErrSessionExpired:
-		sum := fnv.New32a()
-		_, _ = io.WriteString(sum, call)
-		c.settle(callSettles + time.Duration(sum.Sum32()%settleSpread)*time.Microsecond)
-	}
-}
-
-func (s settledZooKeeper) Create(path string, data []byte, flags int32, acl []zk.ACL) (string, error) {
-	if call, ok := sim.Purpose().(*requests.Call); ok && len(data) > 0 {
-		s.makers.Store(string(data), call.Thread)
-	}
-	created, err := s.Conn.Create(path, data, flags, acl)
-	s.client.settleCall("create "+path, err)
-	return created, err
-}
-
-func (s settledZooKeeper) Delete(path string, version int32) error {
-	err := s.Conn.Delete(path, version)
-	s.client.settleCall("delete "+path, err)
-	return err
-}
-
-func (s settledZooKeeper) Exists(path string) (bool, *zk.Stat, error) {
-	exists, stat, err := s.Conn.Exists(path)
-	s.client.settleCall("exists "+path, err)
-	return exists, stat, err
-}
-
-func (s settledZooKeeper) ExistsW(path string) (bool, *zk.Stat, <-chan zk.Event, error) {
-	exists, stat, events, err := s.Conn.ExistsW(path)
-	s.client.settleCall("existsw "+path, err)
-	return exists, stat, events, err
-}
-
-func (s settledZooKeeper) Get(path string) ([]byte, *zk.Stat, error) {
-	data, stat, err := s.Conn.Get(path)
-	s.client.settleCall("get "+path, err)
-	return data, stat, err
-}
-
-func (s settledZooKeeper) GetW(path string) ([]byte, *zk.Stat, <-chan zk.Event, error) {
-	data, stat, events, err := s.Conn.GetW(path)
-	s.client.settleCall("getw "+path, err)
-	return data, stat, events, err
-}
-
-func (s settledZooKeeper) Children(path string) ([]string, *zk.Stat, error) {
-	children, stat, err := s.Conn.Children(path)
-	s.client.settleCall("children "+path, err)
-	return children, stat, err
-}
-
-func (s settledZooKeeper) ChildrenW(path string) ([]string, *zk.Stat, <-chan zk.Event, error) {
-	children, stat, events, err := s.Conn.ChildrenW(path)
-	s.client.settleCall("childrenw "+path, err)
-	return children, stat, events, err
-}
-
-func (s settledZooKeeper) Sync(path string) (string, error) {
-	path, err := s.Conn.Sync(path)
-	s.client.settleCall("sync "+path, err)
-	return path, err
 }
 
 // zkSilence is a zk.Logger that says nothing.

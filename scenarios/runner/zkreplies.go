@@ -11,7 +11,7 @@ import (
 // replyTimeout does in a run what the dialer of zklock.WatchTimeout does about watch events in production.
 type replyTimeout struct{ isEnabled atomic.Bool }
 
-var _ zkreplies.Enabler = settledZooKeeper{}
+var _ zkreplies.Enabler = orderedZooKeeper{}
 
 // EnableReplyTimeout also applies to the open connection, because a machine connects before it makes its lock.
 func (t *replyTimeout) EnableReplyTimeout() { t.isEnabled.Store(true) }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/sim"
 	"github.com/picklock-dev/picklock/sim/zookeeper"
@@ -65,6 +66,6 @@ func (r *run) drawConnectTime(node *sim.Node) time.Duration {
 func (c *client) awaitConnectTime() {
 	wait := c.connectsAt - c.run.world.Now()
 	if c.connectsAt != 0 && wait > 0 {
-		c.settle(wait)
+		_ = impl.Sleep(c.process.Context(), c.process.Clock(), wait) // the dial that follows looks at the machine
 	}
 }

@@ -202,7 +202,9 @@ func (z *zooKeeper) connect(c *client, environment *impl.Environment, elder []*c
 	} else if err := l.dial(); err != nil {
 		return nil, err
 	}
-	environment.ZooKeeper = settledZooKeeper{Conn: l.conn, replyTimeout: l.replies, client: c, makers: &z.queue.makers}
+	environment.ZooKeeper = orderedZooKeeper{
+		Conn: l.conn, replyTimeout: l.replies, process: c.process, makers: &z.queue.makers,
+	}
 	environment.SessionEvents = l.events.Events()
 	environment.SessionTimeout = z.run.scenario.SessionTimeout
 	return l, nil

@@ -230,7 +230,7 @@ func (g *generator) parse(faultList []string, delay time.Duration) (*scenarios.S
 		text += replicas
 	}
 	if g.lock == "redis/redlock" {
-		text += "servers: 3\nstagger-failures: true\n"
+		text += "servers: 3\n"
 	}
 	if len(faultList) > 0 {
 		text += "faults: |\n  " + strings.Join(faultList, "\n  ") + "\n"

@@ -76,7 +76,7 @@ func (g *generator) drawMeasurement() (s *scenarios.Scenario, grants int) {
 	if g.onZooKeeper() {
 		text += "server: zookeeper\n"
 	} else if g.lock == "redis/redlock" {
-		text += "servers: 3\nstagger-failures: true\n"
+		text += "servers: 3\n"
 	}
 	if steady {
 		text, grants = text+"grants: "+g.oneOf("2", "14")+"\n", 1

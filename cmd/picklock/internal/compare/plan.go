@@ -97,9 +97,6 @@ func (t *table) cellFor(l lock, col *column, maker *cases.Maker) (*cell, error) 
 	if col.OfUser { // the built-in cases aim at one phase of ZooKeeper's tick
 		s.DefaultZooKeeper = true
 	}
-	if s.Servers > 1 && !l.entry.Library {
-		s.StaggerFailures = true
-	}
 	if s.Server == scenarios.ZooKeeperMachine && s.SyncLimit == 0 {
 		s.SyncTimeout = cmp.Or(s.SyncTimeout, syncTimeout)
 	}
