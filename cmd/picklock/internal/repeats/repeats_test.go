@@ -1,0 +1,83 @@
+// Package repeats tests that one seed gives one run, for every built-in lock and every source of scenarios.
+package repeats
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"testing"
+
+	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+var (
+	first = flag.Uint64("first", 0, "the number of the first run to draw")
+	runs  = flag.Uint64("runs", 2600, "how many runs to draw")
+	times = flag.Int("times", 2, "how often to make each drawn run")
+)
+
+// TestDrawnRunsRepeat finds more with several processors or with -race, which both shuffle goroutines.
+func TestDrawnRunsRepeat(t *testing.T) {
+	long.ForChange(t)
+	var subjects []*subject
+	for _, lock := range runner.Catalogue().List() {
+		subjects = append(subjects, newSubject(t, lock))
+	}
+	for number := *first; number < *first+*runs; number++ {
+		random := rand.New(rand.NewPCG(number, 0))
+		lock, source := pick(random, subjects...), pick(random, sources...)
+		setup := runner.Setup{Implementation: lock.Name, Seed: 1 + random.Uint64N(100_000)}
+		source.draw(lock, random, &setup)
+		expectRepeats(t, fmt.Sprintf("-first %d, from the %s", number, source.name), setup, *times)
+	}
+}
+
+// In each of these runs, two goroutines of one machine go on in the same instant.
+func TestThreadsThatWakeTogether(t *testing.T) {
+	long.ForChange(t)
+	for _, run := range []struct {
+		lock, scenario string
+		seed           uint64
+	}{
+		{"zk/fair", "crossed", 38},
+		{"zk/fair-repaired", "crossed", 63},
+		{"zk/fair-repaired", "generated", 9},
+		{"zk/locker", "generated", 20},
+		{"redis/getset-repaired", "crossed", 43},
+		{"redis/locker", "crossed", 71},
+	} {
+		lock, err := runner.Lookup(run.lock)
+		if err != nil {
+			t.Fatal(err)
+		}
+		scenario := newSubject(t, lock).blackBox(run.scenario)
+		expectRepeats(t, "the suite", runner.Setup{Implementation: run.lock, Scenario: scenario, Seed: run.seed}, 20)
+	}
+}
+
+func expectRepeats(t *testing.T, origin string, setup runner.Setup, times int) {
+	t.Helper()
+	name := fmt.Sprintf("%s: seed %d of %s in %s", origin, setup.Seed, setup.Implementation, setup.Scenario.Name)
+	run := func() *runner.Outcome {
+		outcome, err := runner.Finish(t, setup)
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		return outcome
+	}
+	hash, repeats := run().Hash, true
+	for range times - 1 {
+		repeats = repeats && run().Hash == hash
+	}
+	if repeats {
+		return
+	}
+	setup.Trace = sim.Full
+	traced, difference := run(), ""
+	for try := 0; try < 20 && difference == ""; try++ {
+		difference = sim.FirstDifference(&traced.Trace, &run().Trace)
+	}
+	t.Errorf("%s does not repeat\n%s", name, difference)
+}
