@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -36,6 +37,8 @@ var sources = []struct {
 	{"sweep", (*subject).fromSweep},
 }
 
+var library = sync.OnceValue(scenarios.Library)
+
 func newSubject(t *testing.T, lock impl.Entry) *subject {
 	s := &subject{T: t, Entry: lock, servers: 1}
 	if lock.Servers {
@@ -44,9 +47,13 @@ func newSubject(t *testing.T, lock impl.Entry) *subject {
 	asUsers := lock
 	asUsers.Library = true // some scenarios are only for a user's lock
 	s.suite = scenarios.Suite(asUsers, s.servers, time.Second)
-	for _, scenario := range scenarios.Library() {
+	s.suite = slices.DeleteFunc(s.suite, func(scenario *scenarios.Scenario) bool {
+		return scenario.Cases == scenarios.Enumerated && lock.TimeServer // those cases have no time server
+	})
+	for _, scenario := range library() {
 		_, isStated := scenario.Expects(lock.Name)
-		if isStated {
+		// The original's test would take a fifth of the time. The stage "determinism" of .ci/run repeats it.
+		if isStated && scenario.Name != "reentrant-test" {
 			s.library = append(s.library, scenario)
 		}
 	}

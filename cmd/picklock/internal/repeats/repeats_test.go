@@ -63,7 +63,8 @@ func expectRepeats(t *testing.T, origin string, setup runner.Setup, times int) {
 	run := func() *runner.Outcome {
 		outcome, err := runner.Finish(t, setup)
 		if err != nil {
-			t.Fatalf("%s: %v", name, err)
+			t.Errorf("%s: %v", name, err)
+			return &runner.Outcome{}
 		}
 		return outcome
 	}
