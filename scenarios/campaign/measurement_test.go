@@ -159,7 +159,7 @@ until: 12s
 	}
 }
 
-// The acquire is resent 0.2, 0.4 and 0.8 s after its first attempt.
+// The acquire is resent after 1, 2 and 4 retransmission timeouts, each of 205 to 255 ms.
 func TestConnectionsBackOffInASweep(t *testing.T) {
 	const cut = `lock: {lease: 3s}
 clients: 2
@@ -167,10 +167,10 @@ program: {c1: [lock, work 10ms, unlock], c2: [wait 4s]}
 faults: cut c1-redis for 500ms silent at 0s
 until: 5s
 `
-	for gateView, want := range map[bool]time.Duration{true: 500 * time.Millisecond, false: 800 * time.Millisecond} {
+	for _, gateView := range []bool{true, false} {
 		wait := time.Duration(measureRuns(t, Sweep{GateView: gateView}, "redis/setnx-px", cut)[0].Summary.Waits.Quantile(500))
-		if (wait - want).Abs() > 20*time.Millisecond {
-			t.Errorf("gate view %v: the acquire took %v, want %v", gateView, wait, want)
+		if wait < 820*time.Millisecond || wait > 1040*time.Millisecond {
+			t.Errorf("gate view %v: the acquire took %v, want four timeouts", gateView, wait)
 		}
 	}
 }
