@@ -51,7 +51,8 @@ func (m *machine) dial(a *action) {
 	m.process.Go("guest connection", func() { c.serve(ctx, address) })
 }
 
-// serve dials, and delivers all that arrives.
+// serve dials, and delivers all that arrives. It never splits a reply: ioredis joins the parts in a global buffer with
+// a timer, which would carry state from one run into the next.
 func (c *conn) serve(ctx context.Context, address string) {
 	wire, err := c.machine.on.Dial(ctx, "tcp", address)
 	if err != nil {
@@ -59,13 +60,12 @@ func (c *conn) serve(ctx context.Context, address string) {
 		return
 	}
 	c.deliver(wire, "open")
-	buffer := make([]byte, 4096)
 	for err == nil {
-		var n int
-		n, err = wire.Read(buffer)
+		var data []byte
+		data, err = sim.ReadArrived(wire)
 		switch {
 		case err == nil:
-			c.deliver(wire, "data", hex.EncodeToString(buffer[:n]))
+			c.deliver(wire, "data", hex.EncodeToString(data))
 		case errors.Is(err, io.EOF):
 			c.deliver(wire, "closed", "eof")
 		case !errors.Is(err, net.ErrClosed):
