@@ -6,8 +6,9 @@ import { createClient } from 'redis';
 const RELEASE = "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end return 0";
 
 export async function lock(m) {
-  // It has no read timeout: TCP keep-alive ends a connection that has died silently.
-  const redis = createClient({ socket: m.server }).on('error', () => {});
+  // Keep-alive does not end a connection whose request is lost, and by default a timeout stops all reconnecting.
+  const socket = { ...m.server, socketTimeout: 2000, reconnectStrategy: 100 };
+  const redis = createClient({ socket }).on('error', () => {});
   await redis.connect();
   let token;
   return {
