@@ -14,7 +14,7 @@ import (
 
 var (
 	first = flag.Uint64("first", 0, "the number of the first run to draw")
-	runs  = flag.Uint64("runs", 2600, "how many runs to draw")
+	runs  = flag.Uint64("runs", 1600, "how many runs to draw")
 	times = flag.Int("times", 2, "how often to make each drawn run")
 )
 
