@@ -186,20 +186,6 @@ func (c *wireConn) Read(p []byte) (int, error) {
 	}
 }
 
-// ReadArrived waits for data on a connection of Process.Dial, and returns all that has arrived.
-func ReadArrived(conn net.Conn) ([]byte, error) {
-	c, first := conn.(*wireConn), make([]byte, 1)
-	_, err := c.Read(first)
-	if err != nil {
-		return nil, err
-	}
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	rest := c.inbox[c.taken:]
-	c.taken = len(c.inbox)
-	return append(first, rest...), nil
-}
-
 // tryRead takes what is there, and reports whether there is more. waited is 1 for a reader that waited before.
 func (c *wireConn) tryRead(p []byte, waited int) (n int, more bool, err error) {
 	c.mutex.Lock()

@@ -51,8 +51,11 @@ func (m *machine) dial(a *action) {
 	m.process.Go("guest connection", func() { c.serve(ctx, address) })
 }
 
-// serve dials, and delivers all that arrives. It never splits a reply: ioredis joins the parts in a global buffer with
-// a timer, which would carry state from one run into the next.
+// readSize is that of Node. A smaller one would split INFO, and ioredis joins the parts of a reply
+// in a global buffer with a timer, which carries state from one run into the next.
+const readSize = 64 << 10
+
+// serve dials, and delivers all that arrives.
 func (c *conn) serve(ctx context.Context, address string) {
 	wire, err := c.machine.on.Dial(ctx, "tcp", address)
 	if err != nil {
@@ -60,12 +63,13 @@ func (c *conn) serve(ctx context.Context, address string) {
 		return
 	}
 	c.deliver(wire, "open")
+	buffer := make([]byte, readSize)
 	for err == nil {
-		var data []byte
-		data, err = sim.ReadArrived(wire)
+		var n int
+		n, err = wire.Read(buffer)
 		switch {
 		case err == nil:
-			c.deliver(wire, "data", hex.EncodeToString(data))
+			c.deliver(wire, "data", hex.EncodeToString(buffer[:n]))
 		case errors.Is(err, io.EOF):
 			c.deliver(wire, "closed", "eof")
 		case !errors.Is(err, net.ErrClosed):
