@@ -10,7 +10,7 @@ import (
 type difference struct {
 	subject string
 	kind    kind     // the most important one that differs
-	lines   []string // of that kind: "- " before the old ones, and "+ " before the new ones
+	lines   []string // of that kind and all up to warning, with "- " before the old ones and "+ " before the new
 }
 
 func compare(before, after results) (all []difference) {
@@ -45,6 +45,8 @@ func compareSubject(before, after *[kinds][]string) (d difference, differs bool)
 		}
 		if found < d.kind {
 			d = difference{kind: found, lines: changedLines(before[k], after[k])}
+		} else if found <= warning {
+			d.lines = append(d.lines, changedLines(before[k], after[k])...)
 		}
 	}
 	return d, d.kind < kinds

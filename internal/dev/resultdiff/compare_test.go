@@ -112,6 +112,14 @@ func TestEachChangeHasItsKind(t *testing.T) {
 	}
 }
 
+func TestAChangedVerdictDoesNotHideTheDefect(t *testing.T) {
+	got := differencesAfter(t, `"overlap/deleted" "plain.unlock" release=violated`, `"" "" release=holds`)
+	want := []string{"- release=violated", "+ release=holds", `- "overlap/deleted" "plain.unlock"`, `+ "" ""`}
+	if len(got) != 1 || !slices.Equal(got[0].lines, want) {
+		t.Errorf("got %v, want %q", got, want)
+	}
+}
+
 func TestUnreadableOutputIsAnError(t *testing.T) {
 	for _, c := range [][2]string{
 		{`"complete": true`, `"complete": false`},
