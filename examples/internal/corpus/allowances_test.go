@@ -1,6 +1,7 @@
 package corpus
 
 import (
+	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/scenarios"
 )
@@ -11,6 +12,9 @@ var acquiresAtHeal = clients(holds("1900ms", "10ms"), holds("0s", "10ms"))
 // keepsAsking has c1 meet an error, and ask again each second.
 var keepsAsking = clients("wait 1s, lock, work 10ms, unlock, repeat", holds("0s", "10ms")) + "until: 8s\n" +
 	faults("lose acquire of c1")
+
+// untimed has no timeout, so only a retransmission ends its wait. That is correct while no connection breaks.
+var untimed = &design{name: "untimed", lock: func(string) picklock.Lock { return stringKey.lock("no-timeout") }}
 
 // allowanceRows have correct locks that stay without a holder for longer than the grace.
 var allowanceRows = []row{
@@ -37,6 +41,11 @@ var allowanceRows = []row{
 		design: bare, label: "slow under packet loss", allowance: history.AllowPacketLoss,
 		scenario: clients(holds("2s", "10ms"), holds("0s", "10ms")) + "grace: 150ms\nuntil: 8s\n" +
 			faults("drop 60% of c1>redis at 1900ms"),
+	},
+	{
+		design: untimed, label: "resend after the heal", allowance: history.AllowRetransmission,
+		scenario: clients("lock, unlock, wait 920ms, lock, unlock", holds("50ms", "10ms")) + "grace: 150ms\nuntil: 6s\n" +
+			faults("cut c1-redis for 1500ms silent at 500ms"),
 	},
 	{
 		design: builtInQueue, label: "overdue", allowance: history.AllowOverdue,
