@@ -147,19 +147,18 @@ var keys = unlessDrawn([]key{
 		func(s *Scenario) time.Duration { return 2 * s.Lease }),
 	{"implementations", readExpectations, writeExpectations},
 	// The further cases of a column, which only the command compare reads.
-	ignored("compare"),
-	// Saved runs have these. Every run now has what they switched on.
-	ignored("real-timing"),
-	ignored("resend-jitter"),
-	ignored("stagger-failures"),
+	{"compare", func(*Scenario, document.Value) error { return nil }, func(*Scenario) string { return "" }},
 })
+
+// ignoredKeys are in saved runs. Every run now has what they switched on.
+var ignoredKeys = []string{"real-timing", "resend-jitter", "stagger-failures"}
 
 func keyNames() []string {
 	names := make([]string, len(keys))
 	for i, k := range keys {
 		names[i] = k.name
 	}
-	return names
+	return append(names, ignoredKeys...)
 }
 
 // Parse reads a scenario. An error is one line with the file's name, line and column, and what to do.
@@ -200,11 +199,6 @@ func scalar(name string, read func(s *Scenario, text string) error, write func(s
 		}
 		return read(s, text.Value)
 	}, write}
-}
-
-// ignored is a key that a file may have, and that says nothing about the scenario.
-func ignored(name string) key {
-	return key{name, func(*Scenario, document.Value) error { return nil }, func(*Scenario) string { return "" }}
 }
 
 // and adds a check of what the key and those before it say.

@@ -17,7 +17,8 @@ func TestOnlyTiming3SelectsAnything(t *testing.T) {
 		}
 		return string(s.YAML())
 	}
-	for _, line := range []string{"timing: 0", "timing: 1", "timing: 2", "real-timing: true", "resend-jitter: false"} {
+	ignored := []string{"timing: 1", "timing: 2", "real-timing: true", "resend-jitter: true", "stagger-failures: true"}
+	for _, line := range ignored {
 		if got, want := written(line), written(""); got != want {
 			t.Errorf("%q is written as\n%s\nwant\n%s", line, got, want)
 		}
