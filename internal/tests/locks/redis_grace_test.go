@@ -63,7 +63,7 @@ var graceKillers = map[string]string{
 	"foreign-ledger-trusted":  "redis-grace-lagging-replica.yaml",
 	"unreleased-hold-ignored": "redis-grace-clock-step.yaml",
 	"grace-halved":            "redis-grace-lost-data.yaml",
-	"grant-not-replicated":    "redis-grace-split.yaml",
+	"grant-not-replicated":    "redis-grace-split-grants.yaml",
 	"renewal-not-replicated":  "redis-grace-split.yaml",
 }
 

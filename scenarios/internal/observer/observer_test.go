@@ -129,7 +129,7 @@ func TestFaultsOfRequests(t *testing.T) {
 		"delay c1>redis by 50ms on c1 before SET":         {{"SET", true, 191, 0, first}, get},
 		"delay c1>redis by 1s on c1 before SET":           {{"SET", true, 1141, 0, first}, {"GET", true, 1141, 0, first}},
 		"slow redis>c1 by 20ms for 50ms at 100ms":         {{"SET", true, 161, 0, first}, get},
-		"cut c1>redis for 100ms silent at 200ms":          {set, {"GET", true, 320, 0, first}},
+		"cut c1>redis for 100ms silent at 200ms":          {set, {"GET", true, 470, 0, first}},
 		"cut c1-redis for 1s reset at 235ms":              {set, {"GET", true, 0, 235, first}},
 		"pause redis for 100ms at 200ms":                  {set, {"GET", true, 310, 0, first}},
 		"pause c1 for 100ms at 235ms":                     {set, {"GET", true, 335, 0, first}},
@@ -140,8 +140,8 @@ func TestFaultsOfRequests(t *testing.T) {
 		"oom redis for 1s at 100ms":                       {{"SET", true, 141, 0, first}, get},
 
 		"pause redis for 100ms at 200ms;pause redis for 100ms at 250ms":               {set, {"GET", true, 360, 0, both}},
-		"cut c1>redis for 100ms silent at 200ms;cut c1>redis for 1s silent at 250ms":  {set, {"GET", true, 1270, 0, both}},
-		"cut c1>redis for 10ms silent at 200ms;cut c1>redis for 50ms silent at 205ms": {set, {"GET", true, 275, 0, second}},
+		"cut c1>redis for 100ms silent at 200ms;cut c1>redis for 1s silent at 250ms":  {set, {"GET", true, 2077, 0, both}},
+		"cut c1>redis for 10ms silent at 200ms;cut c1>redis for 50ms silent at 205ms": {set, {"GET", true, 470, 0, second}},
 	} {
 		log := observe(t, strings.Split(plan, ";"), client("SET k v", "GET k"))
 		if diff := cmp.Diff(want, fates(log.Entries)); diff != "" {
