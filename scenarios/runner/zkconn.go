@@ -74,6 +74,10 @@ func (l *zooKeeperLink) dial() error {
 	provider := c.hosts()
 	conn, events, err := zk.Connect([]string{scenarios.ZooKeeperMachine}, c.run.scenario.Lease,
 		zk.WithDialer(func(network, address string, timeout time.Duration) (net.Conn, error) {
+			// After a crash the library redials until it is closed. Too many calls into the world would end its goroutine.
+			if p.Context().Err() != nil {
+				return nil, p.Context().Err()
+			}
 			c.awaitConnectTime()
 			ctx, cancel := impl.WithTimeout(p.Context(), p.Clock(), timeout)
 			defer cancel()
