@@ -14,7 +14,7 @@ program:
 faults: |
   cut c2-zookeeper for 20s at start
   cut c2-replica2 for 20s at start
-  cut c2>replica1 for 10s..11s silent at 4s
+  slow c2>replica1 by 7700ms..8700ms for 3s at 4s
 heal: 20s
 until: 30s
 implementations:
