@@ -67,6 +67,15 @@ func suitePlayer(t *testing.T, lock Lock) func(*scenarios.Scenario, uint64) (uin
 	}
 }
 
+// playAsInAGate is play with the strategy and the oversleeping of the default suite.
+func playAsInAGate(t *testing.T, lock Lock, s *scenarios.Scenario, seed uint64) (uint64, string) {
+	t.Helper()
+	setup := setupOf((*runner.Locks)(nil).With(lock.Entry), lock, s, seed)
+	setup.Strategy, setup.Oversleep = s.Strategy, runner.OversleepOf(s, seed)
+	setup.Oversleep.Brief = true
+	return playIn(t, setup)
+}
+
 func setupOf(locks *runner.Locks, lock Lock, scenario *scenarios.Scenario, seed uint64) runner.Setup {
 	strategy := []string{"deadline", "uniform", "swarm", "pct"}[seed%4]
 	return runner.Setup{Scenario: scenario, Implementation: lock.Entry.Name, Locks: locks, Seed: seed, Strategy: strategy}
@@ -113,9 +122,9 @@ func TestPairs(t *testing.T) {
 				seed, violated := uint64(0), ""
 				for violated == "" && seed < uint64(scenario.Seeds) {
 					seed++
-					_, violated = play(t, broken, scenario, seed)
+					_, violated = playAsInAGate(t, broken, scenario, seed)
 				}
-				_, alarm := play(t, correct, scenario, seed)
+				_, alarm := playAsInAGate(t, correct, scenario, seed)
 				t.Logf("%s seed %d: %s violates %q, %s violates %q", scenario.Name, seed, pair.broken, violated,
 					pair.correct, alarm)
 				if violated == "" || violated == "lock-code" || alarm != "" {
