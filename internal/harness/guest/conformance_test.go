@@ -144,11 +144,6 @@ var conformanceCases = []struct{ key, program, fault, want string }{
 	{"ping", "wait 1ms, lock", "crash redis at 0s", `^refused\n`},
 	// The run waits for this timeout, which comes after its grace period.
 	{"ping", "lock", "lose reply of c1>redis silent on c1 before PING", `^timeout\n(?s:.*)\n30.0s acquire`},
-	{ // the server receives the request, and loses power before it replies
-		"keepalive", "lock, wait 30s",
-		"pause redis for 1s on c1 before PING\ncrash redis silent at 500ms\nrestart redis at 600ms",
-		`^timeout\n(?s:.*)\n20.0s acquire`,
-	},
 	{"report", "lock, work 1s", "", `0.0s acquire ok token=7 until=0.5s.*\n0.2s lost`},
 	{"kinds", "read lock, unlock, lock, extend", "", `^rlock kinds 1\nrunlock\nextend\n--`},
 	{"patient", "lock for 300ms", "", `^300\n--\n0.3s \S+ fail`},
@@ -171,6 +166,7 @@ func TestConformance(t *testing.T) {
 			if d := s.Locks[0].Description; d.Lease != 2500*time.Millisecond || !d.Guarantees.CleansUp || d.Guarantees.Fair {
 				t.Errorf("declared %+v", d)
 			}
+			t.Run("idle", s.testKeepAlive)
 			for _, c := range conformanceCases {
 				t.Run(c.key, func(t *testing.T) {
 					if got := transcript(s.run(t, c.key, c.program, c.fault, 1)); !regexp.MustCompile(c.want).MatchString(got) {

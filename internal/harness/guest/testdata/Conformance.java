@@ -115,7 +115,9 @@ public class Conformance implements picklock.Lock {
                 socket.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, 11);
                 socket.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, 1);
             }
-            socket.getOutputStream().write(request.getBytes());
+            if (!request.isEmpty()) {
+                socket.getOutputStream().write(request.getBytes());
+            }
             print(new BufferedReader(new InputStreamReader(socket.getInputStream())).readLine());
         } catch (IOException e) {
             print(e.getMessage().replace("timed out", "timeout").split(" ")[1]);
@@ -154,7 +156,7 @@ public class Conformance implements picklock.Lock {
                     InetAddress.getLocalHost().getHostAddress(), ManagementFactory.getRuntimeMXBean().getName());
             case "processors" -> print(Runtime.getRuntime().availableProcessors());
             case "ping" -> ask(PING, 30_000);
-            case "keepalive" -> ask(PING, 0);
+            case "idle" -> ask("", 0);
             case "store" -> ask("*2\r\n$4\r\nINCR\r\n$5\r\nstore\r\n", 0);
             case "report" -> {
                 m.token(7);

@@ -15,7 +15,7 @@ const print = (...values) => console.log(values.join('\n'));
 
 async function ask(options, request = '*1\r\n$4\r\nPING\r\n') {
   const socket = net.connect(options).on('timeout', () => socket.destroy({ code: 'ETIMEDOUT' }));
-  socket.write(request);
+  if (request) socket.write(request);
   try {
     print(String(await once(socket, 'data')).trim());
   } catch ({ code }) {
@@ -58,7 +58,7 @@ const cases = {
   identity: () => print(process.pid, hostname()),
   processors: () => print(availableParallelism(), cpus().length),
   ping: (m) => ask({ ...m.server, timeout: 30e3 }),
-  keepalive: (m) => ask({ ...m.server, keepAlive: true, keepAliveInitialDelay: 10e3 }),
+  idle: (m) => ask({ ...m.server, keepAlive: true, keepAliveInitialDelay: 10e3 }, ''),
   store: (m) => ask(m.server, '*2\r\n$4\r\nINCR\r\n$5\r\nstore\r\n'),
   report(m, { token, until, lost }) {
     token(7);

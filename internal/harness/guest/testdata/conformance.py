@@ -79,7 +79,8 @@ def case_ping(m, call, timeout=30, request=b"*1\r\n$4\r\nPING\r\n"):
                 s.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
                 s.setsockopt(socket.IPPROTO_TCP, getattr(socket, "TCP_KEEPIDLE", 0x10), 11)
                 s.setsockopt(socket.IPPROTO_TCP, socket.TCP_KEEPINTVL, 1)
-            s.sendall(request)
+            if request:
+                s.sendall(request)
             print(s.makefile().readline().strip())
     except OSError as error:
         print({ConnectionResetError: "reset", ConnectionRefusedError: "refused", TimeoutError: "timeout"}[type(error)])
@@ -87,6 +88,10 @@ def case_ping(m, call, timeout=30, request=b"*1\r\n$4\r\nPING\r\n"):
 
 def case_keepalive(m, call):
     case_ping(m, call, timeout=None)
+
+
+def case_idle(m, call):
+    case_ping(m, call, timeout=None, request=b"")
 
 
 def case_store(m, call):
