@@ -403,6 +403,7 @@ func (w *World) lose(m *Message) {
 		return
 	}
 	e.broken, e.peer.broken = true, true
+	e.conn.client.stopAcknowledgements()
 }
 
 // Hangs returns how long the machine will wait at most for answers that are delayed, or were lost without a reset:
@@ -617,6 +618,7 @@ func (e *end) take(m *Message) {
 	if !m.Reply {
 		e.conn.request = append(e.conn.request[:0], m.Args...) // a copy: the message's words are used again
 	}
+	e.peer.noteReceipt(len(m.raw))
 	switch {
 	case e.session != nil:
 		e.session.Bytes(m.raw)
@@ -690,6 +692,7 @@ func (e *end) cut(err error) {
 		return
 	}
 	e.gone, e.closed = true, true
+	e.peer.stopAcknowledgements()
 	e.node.world.dirty.Store(true)
 	e.forget()
 	e.tellBroken()

@@ -74,10 +74,11 @@ func (p Proxy) HalfOpen(local net.Addr) bool {
 	})
 }
 
-// Retransmits reports whether data that is written to a half-open connection gets no reply, not even a reset.
+// Retransmits reports whether a half-open connection has unacknowledged data, which gets no reply, not even a reset.
 func (p Proxy) Retransmits(local net.Addr) bool {
 	return slices.ContainsFunc(p.node.ends, func(e *end) bool {
-		return e.wire != nil && e.wire.LocalAddr() == local && (e.broken || e.peer.node.crashed)
+		return e.wire != nil && e.wire.LocalAddr() == local && (e.broken || e.peer.node.crashed) &&
+			e.wire.acks.areMissing()
 	})
 }
 

@@ -75,6 +75,7 @@ type wireConn struct {
 	told    atomic.Bool // a reader was told of the crash, which does not count as a call after it
 
 	deadline deadline // of reading; engine's
+	acks     acknowledgements
 }
 
 // timeLimit is a deadline as it was set: on the machine's monotonic clock when it was computed from a reading of the
@@ -282,6 +283,7 @@ func (c *wireConn) send(length int, purpose any) {
 		w.recycle(m) // a reset came first
 		return
 	}
+	c.acks.unreceived += length
 	w.transmit(m)
 }
 

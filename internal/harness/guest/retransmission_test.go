@@ -2,7 +2,7 @@ package guest
 
 import (
 	"path/filepath"
-	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/picklock-dev/picklock/internal/dev/long"
@@ -14,10 +14,15 @@ func TestKeepAliveSparesUnacknowledgedData(t *testing.T) {
 	const file = "conformance.py"
 	needInstalled(t, file)
 	s := start(t, launchOf(t, File{Path: filepath.Join("testdata", file)}))
-	const lost = "lose request of c1>redis silent on c1 before PING"
-	got := transcript(s.run(t, "keepalive", "lock, wait 1000s", lost, 1, "as-deployed: true"))
-	if !regexp.MustCompile(`\n925.0s acquire`).MatchString(got) {
-		t.Errorf("want a timeout after 925 s, got:\n%s", got)
+	for _, c := range []struct{ name, fault, timeout string }{
+		{"keepalive", "lose request of c1>redis silent on c1 before PING", "925.0s"},
+		{"keepalive", "lose reply of c1>redis silent on c1 before PING", "925.0s"},
+		{"blocked", "lose reply of c1>redis silent on c1 before BLPOP", "20.0s"},
+	} {
+		got := transcript(s.run(t, c.name, "lock, wait 1000s", c.fault, 1, "as-deployed: true"))
+		if !strings.Contains(got, "\n"+c.timeout+" acquire") {
+			t.Errorf("%s: want a timeout after %s, got:\n%s", c.fault, c.timeout, got)
+		}
 	}
 }
 

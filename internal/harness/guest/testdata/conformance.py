@@ -94,6 +94,10 @@ def case_idle(m, call):
     case_ping(m, call, timeout=None, request=b"")
 
 
+def case_blocked(m, call):
+    case_ping(m, call, timeout=None, request=b"*3\r\n$5\r\nBLPOP\r\n$1\r\nq\r\n$3\r\n0.5\r\n")
+
+
 def case_store(m, call):
     case_ping(m, call, request=b"*2\r\n$4\r\nINCR\r\n$5\r\nstore\r\n")
 
