@@ -108,6 +108,9 @@ func (r storedRelease) in(code string) []string {
 	return []string{"--in", code}
 }
 
+// needsExactRetransmission lost its overlap when seeds began to draw TCP's timers. Its history still shows it.
+const needsExactRetransmission = "3066aaff/compare/catching-up/replay.txt"
+
 // TestStoredRunsKeepTheirResults replays each stored run. Its trace may have changed.
 func TestStoredRunsKeepTheirResults(t *testing.T) {
 	long.ForChange(t)
@@ -119,6 +122,9 @@ func TestStoredRunsKeepTheirResults(t *testing.T) {
 			r, text := copyRelease(t, release), read(t, filepath.Join(storedDir, file))
 			args := append([]string{"replay", name}, r.in(storedCode[path.Dir(file)])...)
 			switch {
+			case file == needsExactRetransmission:
+				r.expect(cli.ExitExpected, "^violation not reproduced: mutual-exclusion", args...)
+				r.expect(cli.ExitViolation, "", "check", path.Join(path.Dir(name), "history.jsonl"))
 			case path.Base(file) == "shrunk.txt":
 				r.expect(cli.ExitViolation, "^the (run|result) is as", args...)
 			case strings.Contains(text, "\nholds "):

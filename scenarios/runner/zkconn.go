@@ -104,7 +104,9 @@ func (l *zooKeeperLink) dial() error {
 
 // hosts has a client try the servers in an order of its own, as the library does.
 func (c *client) hosts() zk.HostProvider {
-	return &hosts{names: c.shuffledEnsemble(), next: -1, last: -1, settle: c.process.Turn, eager: c.run.rules.reconnectsEagerly}
+	return &hosts{
+		names: c.shuffledEnsemble(), next: -1, last: -1, settle: c.process.Turn, eager: c.run.rules.reconnectsEagerly,
+	}
 }
 
 func (c *client) shuffledEnsemble() []string {
