@@ -9,8 +9,8 @@ import (
 
 // allowance is time for which a correct lock may stay without a holder, beyond the grace of its scenario.
 type allowance struct {
-	cause string
-	// combine makes one length of several of this cause.
+	causes []string
+	// combine makes one length of several of these causes.
 	combine func(a, b time.Duration) time.Duration
 	// floor says that the length is a least bound, and no addition.
 	floor bool
@@ -24,18 +24,21 @@ func total(a, b time.Duration) time.Duration   { return a + b }
 
 // allowances is the only place that lengthens the liveness bound.
 var allowances = []allowance{
-	{cause: history.AllowTimeout, combine: longest, prolongs: true},
+	// Both count from the heal, so a client waits for the later one.
+	{causes: []string{history.AllowTimeout, history.AllowRetransmission}, combine: longest, prolongs: true},
 	// One sleep is enough, because the retry then finds the faults gone.
-	{cause: history.AllowBackOff, combine: longest, prolongs: true},
-	{cause: history.AllowRetransmission, combine: longest, prolongs: true},
-	{cause: history.AllowRecovery, combine: longest, prolongs: true},
-	{cause: history.AllowPolling, combine: longest, prolongs: true},
-	{cause: history.AllowSetBack, combine: total},
+	{causes: []string{history.AllowBackOff}, combine: longest, prolongs: true},
+	{causes: []string{history.AllowRecovery}, combine: longest, prolongs: true},
+	{causes: []string{history.AllowPolling}, combine: longest, prolongs: true},
+	{causes: []string{history.AllowSetBack}, combine: total},
 	// The grace of the suite, which user-supplied locks run, covers these messages already.
-	{cause: history.AllowOverdue, combine: longest, applies: func(h *history.Header) bool { return !h.Opaque }},
-	{cause: history.AllowHandshake, combine: longest, floor: true},
+	{
+		causes: []string{history.AllowOverdue}, combine: longest,
+		applies: func(h *history.Header) bool { return !h.Opaque },
+	},
+	{causes: []string{history.AllowHandshake}, combine: longest, floor: true},
 	// It excuses errors. An ensemble's handshake allowance is longer than an election.
-	{cause: history.AllowElection, combine: longest, floor: true},
+	{causes: []string{history.AllowElection}, combine: longest, floor: true},
 }
 
 // Bounds are the limits in time that follow from a scenario's grace and a run's allowances.
@@ -51,7 +54,8 @@ func BoundsOf(h *history.Header, events []history.Event) Bounds {
 	lengths := make([]time.Duration, len(allowances))
 	for i := range events {
 		if e := &events[i]; e.F == history.Allowance {
-			if k := slices.IndexFunc(allowances, func(a allowance) bool { return a.cause == e.Command }); k >= 0 {
+			k := slices.IndexFunc(allowances, func(a allowance) bool { return slices.Contains(a.causes, e.Command) })
+			if k >= 0 {
 				lengths[k] = allowances[k].combine(lengths[k], e.Wait)
 			}
 		}

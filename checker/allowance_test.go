@@ -27,7 +27,10 @@ func TestBoundsFollowFromAllowances(t *testing.T) {
 		"steps back add up": {
 			events: []allowed{{history.AllowSetBack, s}, {history.AllowSetBack, 2 * s}}, want: Bounds{8 * s, 5 * s},
 		},
-		"a retransmission":        {events: []allowed{{history.AllowRetransmission, s}}, want: Bounds{6 * s, 6 * s}},
+		"a retransmission": {events: []allowed{{history.AllowRetransmission, s}}, want: Bounds{6 * s, 6 * s}},
+		"a timeout beside a retransmission": {
+			events: []allowed{{history.AllowTimeout, 2 * s}, {history.AllowRetransmission, 3 * s}}, want: Bounds{8 * s, 8 * s},
+		},
 		"an overdue message":      {events: []allowed{{history.AllowOverdue, s}}, want: Bounds{6 * s, 5 * s}},
 		"the suite covers it":     {opaque: true, events: []allowed{{history.AllowOverdue, s}}, want: Bounds{5 * s, 10 * s}},
 		"a floor above the bound": {events: []allowed{{history.AllowHandshake, 9 * s}}, want: Bounds{9 * s, 5 * s}},
@@ -43,9 +46,15 @@ func TestBoundsFollowFromAllowances(t *testing.T) {
 	}
 }
 
-func TestErrorsDuringAnElection(t *testing.T) {
+func TestErrorsDuringAnElection(t *testing.T) { expectErrorsExcused(t, history.AllowElection) }
+
+func TestErrorsBeforeARetransmission(t *testing.T) {
+	expectErrorsExcused(t, history.AllowRetransmission)
+}
+
+func expectErrorsExcused(t *testing.T, cause string) {
 	const s = time.Second
-	for election, want := range map[time.Duration]Result{0: Violated, 5 * s: Holds, 9 * s: Unknown} {
+	for length, want := range map[time.Duration]Result{0: Violated, 5 * s: Holds, 9 * s: Unknown} {
 		events := []history.Event{{Time: s, Process: history.ProcessFault, Type: history.Info, F: history.Healed}}
 		for at := 2 * s; at < 5*s; at += s {
 			events = append(events,
@@ -54,14 +63,14 @@ func TestErrorsDuringAnElection(t *testing.T) {
 		}
 		events = append(events, history.Event{
 			Time: 10 * s, Process: history.ProcessFault, Type: history.Info, F: history.Allowance,
-			Command: history.AllowElection, Wait: election,
+			Command: cause, Wait: length,
 		}, history.Event{Time: 10 * s, Process: history.ProcessFault, Type: history.Info, F: history.WorkloadEnd})
 		for i := range events {
 			events[i].Index = int64(i)
 		}
 		got := Check(&history.History{Events: events}, Options{Properties: []Property{Recovery}, LivenessBound: s})[0]
 		if got.Result != want {
-			t.Errorf("an election of %s: got %s, want %s", election, got, want)
+			t.Errorf("an allowance of %s: got %s, want %s", length, got, want)
 		}
 	}
 }

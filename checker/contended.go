@@ -34,7 +34,7 @@ func (tl *Timeline) takenByOthers(o *operation) bool {
 	called, lease := tl.Events[o.call].Time, tl.Header.Lease
 	if tl.healed == none { // packet loss can leave a key at any time
 		return true
-	} else if len(tl.impacts) > 0 && called < tl.Events[tl.healed].Time+tolerance.LeftoverLeases*lease {
+	} else if len(tl.impacts) > 0 && called < tl.Events[tl.healed].Time+tl.resending+tolerance.LeftoverLeases*lease {
 		return true
 	}
 	return slices.ContainsFunc(tl.locks[o.lock].holds, func(held claim) bool {

@@ -19,6 +19,7 @@ func (tl *Timeline) judgeRecovery(options Options, f *findings) Verdict {
 		return otherwise
 	}
 	pending, asked, answered, longest := 0, 0, 0, time.Duration(0)
+	hasErrors := false
 	for id := range tl.operations {
 		o := &tl.operations[id]
 		if p := &tl.clients[o.client]; p.crashed != none && (o.ret == none || p.crashed < tl.live) {
@@ -30,6 +31,7 @@ func (tl *Timeline) judgeRecovery(options Options, f *findings) Verdict {
 				asked++
 				if o.ret != none {
 					answered++
+					hasErrors = hasErrors || o.outcome() == history.Info
 				}
 			}
 		case o.ret == none || o.ret > tl.live:
@@ -44,6 +46,8 @@ func (tl *Timeline) judgeRecovery(options Options, f *findings) Verdict {
 	switch {
 	case tl.election > 0 && tl.election >= m.length():
 		return unknown("the ensemble had no leader from the heal at %s to the end, so errors were not checked", m.from.time)
+	case hasErrors && tl.resending > 0 && tl.resending >= m.length():
+		return unknown("TCP had yet to resend from the heal at %s to the end, so errors were not checked", m.from.time)
 	case pending == 0 && asked > 0 && answered == 0:
 		return unknown("no call was pending when the faults stopped at %s, and none of %s after it returned",
 			m.from.time, quantity.Plural(asked, "acquire"))
@@ -122,7 +126,8 @@ func (tl *Timeline) judgeErrors(log *lockLog, isRefusal func(*operation) bool, b
 			asking = append(asking, o.client)
 		}
 		r.got = r.got || o.outcome() == history.OK
-		if o.lapsed || o.call < tl.live || tl.Events[o.call].Time < tl.Events[tl.live].Time+tl.election+tl.recovery {
+		served := tl.Events[tl.live].Time + max(tl.election, tl.resending) + tl.recovery
+		if o.lapsed || o.call < tl.live || tl.Events[o.call].Time < served {
 			continue
 		}
 		r.answered++

@@ -137,6 +137,7 @@ type Timeline struct {
 	probes       []int              // positions of the results of the recovery check
 	recovery     time.Duration      // see history.AllowRecovery
 	election     time.Duration      // see history.AllowElection
+	resending    time.Duration      // see history.AllowRetransmission
 	leads        []int              // positions at which a client began to lead, or stepped down
 	earlyEnds    []*impact.EarlyEnd // those that the exemption table excuses
 	keysLost     bool               // a server can have lost keys, whether or not that is excused
@@ -227,6 +228,8 @@ func (tl *Timeline) read() {
 			tl.recovery = e.Wait
 		case e.F == history.Allowance && e.Command == history.AllowElection:
 			tl.election = e.Wait
+		case e.F == history.Allowance && e.Command == history.AllowRetransmission:
+			tl.resending = e.Wait
 		case e.F == history.Healed:
 			tl.healed, tl.live = i, i
 		case e.F == history.Allowance && e.Command == history.AllowPacketLoss:

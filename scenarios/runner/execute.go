@@ -238,9 +238,9 @@ func (r *run) heal() {
 		})
 	} else {
 		r.recorder.phase(history.Healed)
-		if r.rules.allowsResends {
-			r.recorder.allow(history.AllowRetransmission, r.world.LastRetransmission()-r.world.Now())
-		}
+	}
+	if r.rules.allowsResends {
+		r.recorder.allow(history.AllowRetransmission, r.world.LastRetransmission()-r.world.Now())
 	}
 	for _, c := range r.clients {
 		r.recorder.restate(c, otherRate)

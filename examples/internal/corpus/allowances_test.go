@@ -48,6 +48,11 @@ var allowanceRows = []row{
 			faults("cut c1-redis for 1500ms silent at 500ms"),
 	},
 	{
+		design: untimed, label: "resend under packet loss", allowance: history.AllowRetransmission,
+		scenario: clients("lock, unlock, wait 920ms, lock, unlock", holds("50ms", "10ms")) + "grace: 150ms\nuntil: 6s\n" +
+			faults("cut c1-redis for 1500ms silent at 500ms", "drop 1% of c2-redis"),
+	},
+	{
 		design: builtInQueue, label: "overdue", allowance: history.AllowOverdue,
 		scenario: acquiresAtHeal + "grace: 1500ms\nuntil: 6s\n" + faults("delay reply to acquire of c1 by 1900ms"),
 	},
