@@ -68,11 +68,15 @@ func expectRepeats(t *testing.T, origin string, setup runner.Setup, times int) {
 		}
 		return outcome
 	}
-	hash, repeats := run().Hash, true
+	outcome, repeats := run(), true
 	for range times - 1 {
-		repeats = repeats && run().Hash == hash
+		repeats = repeats && run().Hash == outcome.Hash
 	}
 	if repeats {
+		return
+	}
+	if setup.Implementation == "zk/go-zookeeper" && outcome.Timeline.Header.Checks.SharedSessions {
+		t.Logf("%s does not repeat: its threads race within the library, see docs/internals/engine.md", name)
 		return
 	}
 	setup.Trace = sim.Full
