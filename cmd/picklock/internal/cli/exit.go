@@ -2,12 +2,13 @@ package cli
 
 import (
 	"errors"
-	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/internal/base/visible"
+
+	"github.com/picklock-dev/picklock/internal/base/usage"
 )
 
 // The exit codes. summary.ExitCode gives that of a result.
@@ -58,12 +59,10 @@ func Internal(err error) error {
 }
 
 // UsageError is a mistake on the command line, for which the help of the command is the place to look.
-type UsageError struct{ error }
-
-func (e UsageError) Unwrap() error { return e.error }
+type UsageError = usage.Error
 
 // Usage words a mistake on the command line.
-func Usage(format string, args ...any) error { return UsageError{fmt.Errorf(format, args...)} }
+func Usage(format string, args ...any) error { return usage.Errorf(format, args...) }
 
 // Outcome turns what a command returned into the line to print and the exit code. Errors without a code of their own
 // are about the command line or a file.

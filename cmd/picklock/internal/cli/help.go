@@ -86,12 +86,12 @@ func FlagError(cmd *cobra.Command, err error) error {
 	}
 	unknown := new(pflag.NotExistError)
 	if !errors.As(err, &unknown) {
-		return UsageError{err}
+		return Usage("%w", err)
 	}
 	var names []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })
 	if meant := near.Meant("--"+unknown.GetSpecifiedName(), names); meant != "" {
 		return Usage("%w; %s", err, meant)
 	}
-	return UsageError{err}
+	return Usage("%w", err)
 }

@@ -13,8 +13,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/document"
+	"github.com/picklock-dev/picklock/internal/base/usage"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
@@ -100,7 +100,7 @@ func read(word string) (c *Column, err error) {
 	case IsCase(name):
 		c.Text, err = File(name)
 	case !strings.ContainsAny(word, `./\`):
-		err = cli.Usage("no fault is named %q: want a .yaml file, or one of %s", word, strings.Join(Names, ", "))
+		err = usage.Errorf("no fault is named %q: want a .yaml file, or one of %s", word, strings.Join(Names, ", "))
 	default:
 		c.OfUser = true
 		c.Text, err = document.Read(word, "scenario")

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/moment"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/usage"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
@@ -54,10 +54,10 @@ func File(word string) ([]byte, error) {
 		}
 	}
 	if slices.Contains(names, name) {
-		return nil, cli.Usage("%s is a form with several cases: name one that the page of compare lists, "+
+		return nil, usage.Errorf("%s is a form with several cases: name one that the page of compare lists, "+
 			"or the whole column %s", word, column)
 	}
-	return nil, cli.Usage("%s has no case %q: want one that the page of compare lists; its forms are %s", column, name,
+	return nil, usage.Errorf("%s has no case %q: want one that the page of compare lists; its forms are %s", column, name,
 		strings.Join(append(names, mixed), ", "))
 }
 
