@@ -32,7 +32,7 @@ linters:
             - github.com/picklock-dev/picklock/impl
             - github.com/picklock-dev/picklock/internal/base/near
             - github.com/picklock-dev/picklock/internal/base/quantity
-            - github.com/picklock-dev/picklock/internal/base/subject
+            - github.com/picklock-dev/picklock/checker/facts/subject
             - github.com/picklock-dev/picklock/internal/base/zkreplies
             - github.com/go-zookeeper/zk
             - github.com/jonboulle/clockwork
@@ -46,8 +46,8 @@ linters:
             - $gostd
             - github.com/picklock-dev/picklock/checker
             - github.com/picklock-dev/picklock/internal/base
-            - github.com/picklock-dev/picklock/internal/explain/evidence
-            - github.com/picklock-dev/picklock/internal/explain/ledger
+            - github.com/picklock-dev/picklock/checker/explain/evidence
+            - github.com/picklock-dev/picklock/checker/explain/ledger
             - github.com/anishathalye/porcupine
             - github.com/go-json-experiment/json
         # Has no verdicts, and so may measure overlaps as the table does.
@@ -57,10 +57,10 @@ linters:
           allow:
             - $gostd
             - github.com/picklock-dev/picklock/checker
-            - github.com/picklock-dev/picklock/internal/anomaly
+            - github.com/picklock-dev/picklock/checker/anomaly
         # A second opinion on the checker, so it shares only the events of a history.
         anomaly:
-          files: ["${config-path}/internal/anomaly/**", "!$test"]
+          files: ["${config-path}/checker/anomaly/**", "!$test"]
           list-mode: strict
           allow:
             - $gostd
@@ -96,9 +96,9 @@ linters:
             - github.com/picklock-dev/picklock/checker
             - github.com/picklock-dev/picklock/faults
             - github.com/picklock-dev/picklock/impl
-            - github.com/picklock-dev/picklock/internal/anomaly
+            - github.com/picklock-dev/picklock/checker/anomaly
             - github.com/picklock-dev/picklock/internal/base
-            - github.com/picklock-dev/picklock/internal/explain
+            - github.com/picklock-dev/picklock/checker/explain
             - github.com/picklock-dev/picklock/internal/trial
             - github.com/picklock-dev/picklock/scenarios
             - github.com/picklock-dev/picklock/sim
@@ -114,7 +114,7 @@ linters:
             - github.com/picklock-dev/picklock/checker
             - github.com/picklock-dev/picklock/faults
             - github.com/picklock-dev/picklock/internal/base
-            - github.com/picklock-dev/picklock/internal/explain
+            - github.com/picklock-dev/picklock/checker/explain
             - github.com/picklock-dev/picklock/reports
             - golang.org/x/image
             - gonum.org/v1/plot
@@ -132,14 +132,14 @@ linters:
             - golang.org/x/text
         # Reads what a run has recorded, and runs nothing.
         explain:
-          files: ["${config-path}/internal/explain/**", "!$test"]
+          files: ["${config-path}/checker/explain/**", "!$test"]
           list-mode: strict
           allow:
             - $gostd
             - github.com/picklock-dev/picklock/checker
             - github.com/picklock-dev/picklock/impl$
             - github.com/picklock-dev/picklock/internal/base
-            - github.com/picklock-dev/picklock/internal/explain
+            - github.com/picklock-dev/picklock/checker/explain
         dev:
           files: ["!$test", "!${config-path}/internal/dev/**"]
           deny:
@@ -238,10 +238,10 @@ linters:
     warn-unused: true
     rules:
       - {path: '_test\.go$', linters: [forbidigo, funlen]}
-      - {path-except: ^(sim|impl|checker|faults|scenarios|reports|internal/explain)/, linters: [forbidigo]}
+      - {path-except: ^(sim|impl|checker|faults|scenarios|reports|checker/explain)/, linters: [forbidigo]}
       - {path-except: ^impl/, linters: [forbidigo], text: held across}
       - {path-except: '^checker/[^/]+\.go$', linters: [forbidigo], text: rules read the ownership}
-      - path-except: '^(checker/[^/]+\.go$|internal/explain/|reports/|scenarios/(campaign|internal/warning)/)'
+      - path-except: '^(checker/[^/]+\.go$|checker/explain/|reports/|scenarios/(campaign|internal/warning)/)'
         linters: [forbidigo]
         text: rules read the impacts
       # Reports list the events of faults.

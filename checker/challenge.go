@@ -3,9 +3,9 @@ package checker
 import (
 	"slices"
 
-	"github.com/picklock-dev/picklock/internal/base/keys"
-	"github.com/picklock-dev/picklock/internal/base/ownership"
-	"github.com/picklock-dev/picklock/internal/base/subject"
+	"github.com/picklock-dev/picklock/checker/facts/keys"
+	"github.com/picklock-dev/picklock/checker/facts/ownership"
+	"github.com/picklock-dev/picklock/checker/facts/subject"
 )
 
 // challenges has what a history must contain before a property can be broken in it. For example, a job whose calls

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/facts/ownership"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/ownership"
 )
 
 // instant is a point of simulated time. Events at the same time are ordered by their position; a deadline comes before

@@ -3,7 +3,7 @@ package checker
 import (
 	"slices"
 
-	"github.com/picklock-dev/picklock/internal/base/tolerance"
+	"github.com/picklock-dev/picklock/checker/facts/tolerance"
 )
 
 // UndeclaredRefusals has, for each lock, a client whose acquires all ended in errors after the faults, and only

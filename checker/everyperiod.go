@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/base/keys"
+	"github.com/picklock-dev/picklock/checker/facts/keys"
+	"github.com/picklock-dev/picklock/checker/facts/tolerance"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
-	"github.com/picklock-dev/picklock/internal/base/tolerance"
 )
 
 // EveryPeriod is a property of a job that declares Every: without a fault, it does its work in each period in which it

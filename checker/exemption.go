@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/facts/tolerance"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/tolerance"
 )
 
 // This file has the one rule by which an overlap is excused. All of this must be recorded:

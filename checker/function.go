@@ -3,9 +3,9 @@ package checker
 import (
 	"slices"
 
+	"github.com/picklock-dev/picklock/checker/facts/keys"
+	"github.com/picklock-dev/picklock/checker/facts/subject"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/keys"
-	"github.com/picklock-dev/picklock/internal/base/subject"
 )
 
 // The kinds of violations that only a job or a leader loop has.

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/facts/impact"
+	"github.com/picklock-dev/picklock/checker/facts/keys"
+	"github.com/picklock-dev/picklock/checker/facts/tolerance"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/impact"
-	"github.com/picklock-dev/picklock/internal/base/keys"
-	"github.com/picklock-dev/picklock/internal/base/tolerance"
 )
 
 // granted reports whether data on a server can stand for a successful acquire.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/facts/impact"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/impact"
 )
 
 // readImpacts needs the machines of all clients.

@@ -3,10 +3,10 @@ package checker
 import (
 	"slices"
 
+	"github.com/picklock-dev/picklock/checker/facts/impact"
+	"github.com/picklock-dev/picklock/checker/facts/keys"
+	"github.com/picklock-dev/picklock/checker/facts/ownership"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/impact"
-	"github.com/picklock-dev/picklock/internal/base/keys"
-	"github.com/picklock-dev/picklock/internal/base/ownership"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 

@@ -1,6 +1,6 @@
 package checker
 
-import "github.com/picklock-dev/picklock/internal/base/ownership"
+import "github.com/picklock-dev/picklock/checker/facts/ownership"
 
 // judgeForeignWrites finds a call that has worked, and then deletes or renews the lock key of another machine. No fault
 // excuses that: whoever may have lost the lock has to let the server check the owner.

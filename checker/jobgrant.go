@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/facts/ownership"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/ownership"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 

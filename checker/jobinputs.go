@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/base/keys"
-	"github.com/picklock-dev/picklock/internal/base/ownership"
+	"github.com/picklock-dev/picklock/checker/facts/keys"
+	"github.com/picklock-dev/picklock/checker/facts/ownership"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/internal/model"
 	"github.com/picklock-dev/picklock/checker/linearizability"
-	"github.com/picklock-dev/picklock/internal/base/porcupinepage"
+	"github.com/picklock-dev/picklock/checker/porcupinepage"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 

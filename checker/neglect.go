@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/base/tolerance"
+	"github.com/picklock-dev/picklock/checker/facts/tolerance"
 )
 
 // This file says when a lease ran out by the lock's own neglect, although a fault had come before.

@@ -3,8 +3,8 @@ package checker
 import (
 	"slices"
 
+	"github.com/picklock-dev/picklock/checker/facts/ownership"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/ownership"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 

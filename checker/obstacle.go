@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/facts/impact"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/impact"
 )
 
 // obstacle is a time in which a fault kept a lock from running, or from reaching its server.

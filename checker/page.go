@@ -12,7 +12,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/internal/model"
 	"github.com/picklock-dev/picklock/checker/linearizability"
-	"github.com/picklock-dev/picklock/internal/base/porcupinepage"
+	"github.com/picklock-dev/picklock/checker/porcupinepage"
 )
 
 // WritePage writes Porcupine's interactive page of the first answer of a lock that fits no order, as HTML: who called

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/facts/tolerance"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
-	"github.com/picklock-dev/picklock/internal/base/tolerance"
 )
 
 // judgeRecovery asks whether the faults are really over once they have stopped: every call that was under way then ends

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/picklock-dev/picklock/checker/facts/ownership"
+	"github.com/picklock-dev/picklock/checker/facts/tolerance"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/ownership"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
-	"github.com/picklock-dev/picklock/internal/base/tolerance"
 )
 
 // revivedKeys finds, before the first fault, an acquire that created a lock key with the value that another machine had

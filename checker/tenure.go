@@ -1,8 +1,8 @@
 package checker
 
 import (
+	"github.com/picklock-dev/picklock/checker/facts/ownership"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/ownership"
 )
 
 type lease = ownership.Lease

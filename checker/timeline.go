@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/facts/impact"
+	"github.com/picklock-dev/picklock/checker/facts/ownership"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/impact"
-	"github.com/picklock-dev/picklock/internal/base/ownership"
 )
 
 // none stands for "no such index" wherever an index is kept.

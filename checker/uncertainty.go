@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/facts/impact"
+	"github.com/picklock-dev/picklock/checker/facts/ownership"
+	"github.com/picklock-dev/picklock/checker/facts/tolerance"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/impact"
-	"github.com/picklock-dev/picklock/internal/base/ownership"
-	"github.com/picklock-dev/picklock/internal/base/tolerance"
 )
 
 // uncertainty is what a history leaves open about the server's state: when grants ended, and what calls of unknown

@@ -9,10 +9,10 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/picklock-dev/picklock/checker/facts/subject"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
-	"github.com/picklock-dev/picklock/internal/base/subject"
 )
 
 // subject is what the scenario tests.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/internal/anomaly"
+	"github.com/picklock-dev/picklock/checker/anomaly"
 )
 
 // mostHolders is the largest number of simultaneous holds of one key during an overlap; 0 if there was none.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/explain/evidence"
 )
 
 // reconstruct makes evidence about a lock on one Redis server from its history, which has the commands that changed

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/fixes"
 	"github.com/picklock-dev/picklock/internal/dev/long"
-	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/reports/ci"
 )
 

@@ -17,8 +17,8 @@ import (
 	"time"
 	"unicode/utf16"
 
+	"github.com/picklock-dev/picklock/checker/foreign"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/foreign"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/textfile"

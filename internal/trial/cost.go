@@ -3,8 +3,8 @@ package trial
 import (
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/anomaly"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/anomaly"
 )
 
 // Cost is what a run has paid for its safety. See anomaly.Report.

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/anomaly"
+	"github.com/picklock-dev/picklock/checker/explain/cause"
+	"github.com/picklock-dev/picklock/checker/facts/tolerance"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/anomaly"
-	"github.com/picklock-dev/picklock/internal/base/tolerance"
-	"github.com/picklock-dev/picklock/internal/explain/cause"
 )
 
 // A traced run tells the cause of an anomaly, but costs several ordinary ones. So each run gets a symptom from its

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/anomaly"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/internal/anomaly"
 	"github.com/picklock-dev/picklock/internal/base/moment"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )

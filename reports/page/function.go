@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"regexp"
 
+	"github.com/picklock-dev/picklock/checker/facts/subject"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/reports/spacetime"
 )
 

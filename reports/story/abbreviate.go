@@ -9,8 +9,8 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/picklock-dev/picklock/checker/explain/ledger"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
-	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
 // abbreviations maps short forms to what they stand for. Different texts never share one.

@@ -3,7 +3,7 @@ package story
 import (
 	"slices"
 
-	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/checker/explain/cause"
 )
 
 // withAccesses gives a cause that has nothing to say the last reads and writes, so that the steps show them too. That

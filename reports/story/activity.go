@@ -1,6 +1,6 @@
 package story
 
-import "github.com/picklock-dev/picklock/internal/explain/cause"
+import "github.com/picklock-dev/picklock/checker/explain/cause"
 
 // ofActivity words what a client was doing.
 func (w wording) ofActivity() string {

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
-	"github.com/picklock-dev/picklock/internal/explain/cause"
 )
 
 // Fact is one recorded fact of a cause.

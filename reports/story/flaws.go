@@ -1,8 +1,8 @@
 package story
 
 import (
+	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
-	"github.com/picklock-dev/picklock/internal/explain/cause"
 )
 
 // ofFlaws words the facts that tell the flaws of one name apart.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/declared"
-	"github.com/picklock-dev/picklock/internal/explain/cause"
 )
 
 func accessText(e *history.Event) string {

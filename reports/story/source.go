@@ -1,8 +1,8 @@
 package story
 
 import (
-	"github.com/picklock-dev/picklock/internal/explain/cause"
-	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/checker/explain/cause"
+	"github.com/picklock-dev/picklock/checker/explain/evidence"
 )
 
 func sourceOf(stack []evidence.Frame) Source {

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/picklock-dev/picklock/internal/explain/evidence"
-	"github.com/picklock-dev/picklock/internal/explain/ledger"
+	"github.com/picklock-dev/picklock/checker/explain/evidence"
+	"github.com/picklock-dev/picklock/checker/explain/ledger"
 )
 
 // usualFaults is how many faults count towards the limits on a story's length. More make it longer, so that they do not

@@ -1,9 +1,9 @@
 package story
 
 import (
+	"github.com/picklock-dev/picklock/checker/explain/ledger"
+	"github.com/picklock-dev/picklock/checker/facts/subject"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/subject"
-	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
 // voice is how the counterexamples of one subject are worded.

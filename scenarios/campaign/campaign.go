@@ -10,8 +10,8 @@ import (
 
 	"github.com/jonboulle/clockwork"
 
+	"github.com/picklock-dev/picklock/checker/explain/severity"
 	"github.com/picklock-dev/picklock/checker/tally"
-	"github.com/picklock-dev/picklock/internal/explain/severity"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/final"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"

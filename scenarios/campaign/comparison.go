@@ -3,7 +3,7 @@ package campaign
 import (
 	"context"
 
-	"github.com/picklock-dev/picklock/internal/anomaly"
+	"github.com/picklock-dev/picklock/checker/anomaly"
 	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"

@@ -3,7 +3,7 @@ package campaign
 import (
 	"slices"
 
-	"github.com/picklock-dev/picklock/internal/explain/severity"
+	"github.com/picklock-dev/picklock/checker/explain/severity"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 

@@ -8,14 +8,14 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/explain/accepted"
+	"github.com/picklock-dev/picklock/checker/explain/cause"
+	"github.com/picklock-dev/picklock/checker/explain/evidence"
+	"github.com/picklock-dev/picklock/checker/explain/severity"
+	"github.com/picklock-dev/picklock/checker/facts/impact"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/faultkind"
-	"github.com/picklock-dev/picklock/internal/base/impact"
-	"github.com/picklock-dev/picklock/internal/explain/accepted"
-	"github.com/picklock-dev/picklock/internal/explain/cause"
-	"github.com/picklock-dev/picklock/internal/explain/evidence"
-	"github.com/picklock-dev/picklock/internal/explain/severity"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/explain/repair"
+	"github.com/picklock-dev/picklock/checker/explain/severity"
 	"github.com/picklock-dev/picklock/checker/tally"
-	"github.com/picklock-dev/picklock/internal/explain/repair"
-	"github.com/picklock-dev/picklock/internal/explain/severity"
 )
 
 // Variant counts the seeds of a [Defect] that share a signature, a source line, their needs and their effect.

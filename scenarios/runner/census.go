@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/base/tolerance"
+	"github.com/picklock-dev/picklock/checker/facts/tolerance"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/warning"
 	"github.com/picklock-dev/picklock/sim"

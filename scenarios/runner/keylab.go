@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/facts/keys"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/internal/base/keys"
 	"github.com/picklock-dev/picklock/scenarios/internal/lockkeys"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 )

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/picklock-dev/picklock/checker/facts/keys"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/keys"
 	"github.com/picklock-dev/picklock/scenarios/internal/lockkeys"
 	"github.com/picklock-dev/picklock/scenarios/internal/warning"
 )

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/anomaly/verdict"
 	"github.com/picklock-dev/picklock/checker/mechanism"
-	"github.com/picklock-dev/picklock/internal/trial/verdict"
 )
 
 // furtherProperties are those that a measurement asks of the gate's checker. Mutual exclusion is among them only

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/facts/keys"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/internal/base/keys"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 	"github.com/picklock-dev/picklock/sim/redis"

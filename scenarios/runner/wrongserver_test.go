@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/picklock-dev/picklock/internal/base/impact"
+	"github.com/picklock-dev/picklock/checker/facts/impact"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/checker/explain/evidence"
 )
 
 var closureSuffix = regexp.MustCompile(`\.(func)?\d+$`)

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/picklock-dev/picklock/checker/explain/cause"
+	"github.com/picklock-dev/picklock/checker/explain/repair"
 	"github.com/picklock-dev/picklock/examples/internal/generated/point"
 	"github.com/picklock-dev/picklock/internal/dev/threshold"
-	"github.com/picklock-dev/picklock/internal/explain/cause"
-	"github.com/picklock-dev/picklock/internal/explain/repair"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/scenarios"

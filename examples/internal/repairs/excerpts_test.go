@@ -11,7 +11,7 @@ import (
 
 var rewrite = flag.Bool("rewrite", false, "write the excerpts that picklock explain shows")
 
-const excerptsFile = "../../../internal/explain/repair/excerpts.txt"
+const excerptsFile = "../../../checker/explain/repair/excerpts.txt"
 
 // declarationsOf has the text of each function, variable and constant of a model lock, with its comment.
 func declarationsOf(t *testing.T, lock string) map[string]string {

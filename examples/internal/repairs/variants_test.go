@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/picklock-dev/picklock/checker/explain/repair"
 	"github.com/picklock-dev/picklock/internal/dev/long"
-	"github.com/picklock-dev/picklock/internal/explain/repair"
 )
 
 // explains reports whether "picklock explain" shows the excerpt for a defect.

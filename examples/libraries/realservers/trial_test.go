@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/anomaly"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/examples/libraries/internal/catalog"
 	"github.com/picklock-dev/picklock/examples/libraries/internal/cells"
-	"github.com/picklock-dev/picklock/internal/anomaly"
 	"github.com/picklock-dev/picklock/internal/dev/realhistory"
 	"github.com/picklock-dev/picklock/internal/dev/realserver"
 )

@@ -7,8 +7,8 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"github.com/picklock-dev/picklock/checker/anomaly"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/anomaly"
 )
 
 // Finding is the result of Check.

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/anomaly"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/anomaly"
 )
 
 // In each case, a second client gets a lock after the first has got lock a with token 5.

@@ -3,7 +3,7 @@ package verify
 import (
 	"slices"
 
-	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/checker/explain/evidence"
 )
 
 // The checks of what a client was doing.

@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/picklock-dev/picklock/checker/explain/cause"
+	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/explain/cause"
-	"github.com/picklock-dev/picklock/internal/explain/evidence"
 )
 
 // checks says for each fact what the record must show.

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/explain/cause"
+	"github.com/picklock-dev/picklock/checker/explain/evidence"
+	"github.com/picklock-dev/picklock/checker/explain/ledger"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/explain/cause"
-	"github.com/picklock-dev/picklock/internal/explain/evidence"
-	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
 // Fix reports where the printed text of a fix contradicts a run or its declarations. It reads the words and the record,

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/explain/cause"
+	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/explain/cause"
-	"github.com/picklock-dev/picklock/internal/explain/evidence"
 )
 
 // functionChecks are checks for the facts of jobs and leader loops.

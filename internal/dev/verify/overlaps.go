@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/internal/anomaly"
+	"github.com/picklock-dev/picklock/checker/anomaly"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/explain/evidence"
 )
 
 // record is what a run has recorded.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/picklock-dev/picklock/checker/facts/subject"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
-	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios/runner"

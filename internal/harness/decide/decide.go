@@ -5,9 +5,9 @@ package decide
 import (
 	"slices"
 
-	"github.com/picklock-dev/picklock/internal/explain/passing"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/campaign/passing"
 )
 
 // Options are what a decision needs to know beside the rows.

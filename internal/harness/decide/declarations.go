@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/picklock-dev/picklock/internal/base/subject"
+	"github.com/picklock-dev/picklock/checker/facts/subject"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/picklock-dev/picklock/checker/explain/accepted"
+	"github.com/picklock-dev/picklock/checker/explain/severity"
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/explain/accepted"
-	"github.com/picklock-dev/picklock/internal/explain/severity"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 

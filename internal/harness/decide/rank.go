@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/picklock-dev/picklock/internal/explain/repair"
+	"github.com/picklock-dev/picklock/checker/explain/repair"
 )
 
 // rank sorts defects: those that occur and are not accepted come first, the worst at the top. Which seeds show a defect

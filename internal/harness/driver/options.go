@@ -10,11 +10,11 @@ import (
 
 	"github.com/jonboulle/clockwork"
 
-	"github.com/picklock-dev/picklock/internal/explain/passing"
-	"github.com/picklock-dev/picklock/internal/explain/severity"
+	"github.com/picklock-dev/picklock/checker/explain/severity"
 	"github.com/picklock-dev/picklock/internal/harness/gate"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/campaign/passing"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/search"
 )

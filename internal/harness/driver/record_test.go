@@ -14,7 +14,7 @@ import (
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/internal/dev/long"
-	"github.com/picklock-dev/picklock/internal/explain/passing"
+	"github.com/picklock-dev/picklock/scenarios/campaign/passing"
 )
 
 // checkedLock reads its node after it has created it, and deletes it once if that fails. The edit "leaves" drops that

@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/internal/base/document"
-	"github.com/picklock-dev/picklock/internal/explain/passing"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/campaign/passing"
 )
 
 // isComplete reports whether all seeds have run. Counts from fewer would fail the next campaign that runs them all.

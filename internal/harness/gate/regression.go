@@ -7,10 +7,10 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/picklock-dev/picklock/checker/explain/accepted"
+	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/panics"
-	"github.com/picklock-dev/picklock/internal/explain/accepted"
-	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/reports/ci"

@@ -3,8 +3,8 @@ package gate
 import (
 	"testing"
 
+	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/explain/cause"
 )
 
 func TestRegressionCaseAndEntries(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/picklock-dev/picklock/internal/explain/passing"
+	"github.com/picklock-dev/picklock/scenarios/campaign/passing"
 )
 
 // RecordFile names the file with the passing cases of an open package. It need not exist.

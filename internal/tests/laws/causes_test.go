@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"testing"
 
-	"github.com/picklock-dev/picklock/internal/anomaly"
-	"github.com/picklock-dev/picklock/internal/explain/cause"
-	"github.com/picklock-dev/picklock/internal/trial/verdict"
+	"github.com/picklock-dev/picklock/checker/anomaly"
+	"github.com/picklock-dev/picklock/checker/anomaly/verdict"
+	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/sim"
 )
 

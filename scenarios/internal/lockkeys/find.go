@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/base/keys"
+	"github.com/picklock-dev/picklock/checker/facts/keys"
 )
 
 // Program is what its user has declared of a job or a loop.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/base/keys"
-	"github.com/picklock-dev/picklock/internal/base/tolerance"
+	"github.com/picklock-dev/picklock/checker/facts/keys"
+	"github.com/picklock-dev/picklock/checker/facts/tolerance"
 )
 
 // mostEarlyKeys bounds the trials for keys that are gone before the work, each of which needs two of its own.

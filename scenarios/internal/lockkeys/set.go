@@ -11,7 +11,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/base/tolerance"
+	"github.com/picklock-dev/picklock/checker/facts/tolerance"
 )
 
 // Basis says how a lock key is known. The values are part of the JSON result.

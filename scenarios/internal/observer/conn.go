@@ -6,7 +6,7 @@ import (
 	"sort"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/sim"
 )
 

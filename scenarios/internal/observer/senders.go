@@ -3,7 +3,7 @@ package observer
 import (
 	"slices"
 
-	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/sim"
 )
 

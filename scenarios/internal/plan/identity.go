@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/explain/passing"
+	"github.com/picklock-dev/picklock/scenarios/campaign/passing"
 )
 
 // Edition numbers the meaning of the enumerated cases. Users' records of passing cases are compared only within one

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/facts/impact"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/impact"
 )
 
 // JobCall is a call of a job in the part of a run before anything was made to fail.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/facts/impact"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/impact"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 

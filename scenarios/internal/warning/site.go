@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
-	"github.com/picklock-dev/picklock/internal/explain/evidence"
 )
 
 // Site is what a warning is about: the last request that a call, or else a client, had sent by a time.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/facts/impact"
+	"github.com/picklock-dev/picklock/checker/facts/subject"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/impact"
-	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 	"github.com/picklock-dev/picklock/sim"

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/foreign"
+	"github.com/picklock-dev/picklock/checker/foreign"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/panics"
 	"github.com/picklock-dev/picklock/internal/base/textfile"

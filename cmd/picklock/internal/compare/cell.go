@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/anomaly"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
-	"github.com/picklock-dev/picklock/internal/anomaly"
 	"github.com/picklock-dev/picklock/internal/base/moment"
 	"github.com/picklock-dev/picklock/internal/trial"
 )

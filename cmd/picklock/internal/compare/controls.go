@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/picklock-dev/picklock/checker/anomaly"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
-	"github.com/picklock-dev/picklock/internal/anomaly"
 	"github.com/picklock-dev/picklock/internal/trial"
 )
 

@@ -8,8 +8,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
-	"github.com/picklock-dev/picklock/internal/explain/cause"
 )
 
 // flaw is a bug that some of a lock's counterexamples share. A lock can have more flaws than they show.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/picklock-dev/picklock/internal/anomaly"
+	"github.com/picklock-dev/picklock/checker/anomaly"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/scenarios"

@@ -3,7 +3,7 @@ package compare
 import (
 	"slices"
 
-	"github.com/picklock-dev/picklock/internal/anomaly"
+	"github.com/picklock-dev/picklock/checker/anomaly"
 )
 
 // result is one thing that a cell can say.

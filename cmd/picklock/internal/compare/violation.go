@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/anomaly"
+	"github.com/picklock-dev/picklock/checker/anomaly/verdict"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/anomaly"
-	"github.com/picklock-dev/picklock/internal/trial/verdict"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 

@@ -13,10 +13,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/foreign"
+	"github.com/picklock-dev/picklock/checker/foreign/recorded"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/foreign"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/recorded"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 

@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/foreign"
+	"github.com/picklock-dev/picklock/checker/foreign/recorded"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/foreign"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/recorded"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/table"

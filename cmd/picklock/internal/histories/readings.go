@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/foreign"
+	"github.com/picklock-dev/picklock/checker/foreign/recorded"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/foreign"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/recorded"
 )
 
 // parseReading validates the flags that say how to read a file.

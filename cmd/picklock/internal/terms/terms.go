@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/internal/explain/repair"
+	"github.com/picklock-dev/picklock/checker/explain/repair"
 )
 
 // Term is a word with one of its meanings.

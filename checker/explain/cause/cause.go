@@ -1,0 +1,266 @@
+// Package cause explains a violation by facts from the ledger, and names the defect that they show.
+//
+// [Data.Explain] works in three steps. A finder for the kind of violation lists what the ledger has recorded about it,
+// as typed [Clause] values. Then the first row of the table in names.go whose condition holds for those clauses gives
+// the name. No row is a default: facts that fit none are reported without a name. Last, further facts can tell which
+// [Flaw] is behind the name. Reports only word the clauses, and package verify checks each against the evidence.
+package cause
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/explain/evidence"
+	"github.com/picklock-dev/picklock/checker/explain/ledger"
+	"github.com/picklock-dev/picklock/checker/history"
+)
+
+const none = ledger.None
+
+// Data is the ledger of a run, with the holds that the checker has found.
+type Data struct {
+	*ledger.Ledger
+
+	header  *history.Header
+	subject explainer
+	holds   []checker.Claim
+}
+
+// Join ties the evidence about a lock to its history.
+func Join(tl *checker.Timeline, lock string, log *evidence.Log) *Data {
+	own := explainerOf(&tl.Header)
+	l := ledger.Join(tl.History, tl.Calls(), lock, tl.IsMutex() || own.exclusive, log)
+	return &Data{
+		Ledger: l, header: &l.History.Header, subject: own,
+		holds: ledger.Filter(tl.Claims(), func(c checker.Claim) bool { return c.Lock == lock }),
+	}
+}
+
+// Cause explains one violation.
+type Cause struct {
+	Clauses []Clause
+	// Kind is the row whose condition the clauses satisfy; nil if there is none.
+	Kind *Kind
+	// Flaw is the bug; nil if the facts show none. FlawClauses tell it from the others that can have the name of Kind.
+	// They have no part in the name.
+	Flaw        *Flaw
+	FlawClauses []Clause
+	// Source is the line of the lock to look at first.
+	Source    evidence.Frame
+	Signature string
+	// Exact is Signature with the entry point and the key of a job or a loop.
+	Exact string
+	// Grants are those that overlap.
+	Grants []*ledger.Grant
+
+	// shown are the writes of the holders, which a counterexample needs although no clause may cite them.
+	shown []*ledger.Entry
+	// shape and clockSuspected are for the rerun without clock faults.
+	shape          string
+	clockSuspected bool
+	// sparesRival says that the flaw's name has replaced one that would have blamed the rival.
+	sparesRival bool
+	decisive    []*ledger.Entry // see diagnosis
+}
+
+// Headline says what the flaw is, in the words of the run's subject; "" if there is none.
+func (c Cause) Headline() string {
+	switch {
+	case c.Flaw == nil:
+		return ""
+	case c.Kind != nil && c.Flaw == c.Kind.flaw:
+		return c.Kind.About
+	}
+	return c.Flaw.Headline
+}
+
+// Entries lists the requests and server events that the cause cites.
+func (c Cause) Entries() []*ledger.Entry {
+	entries := slices.Clone(c.shown)
+	for _, x := range slices.Concat(c.Clauses, c.FlawClauses) {
+		if entries = append(entries, x.Request, x.Other); x.Value != nil {
+			entries = append(entries, x.Value.By)
+		}
+	}
+	return ledger.Filter(entries, func(e *ledger.Entry) bool { return e != nil && !e.IsHandshake() })
+}
+
+// Events lists the calls and faults that the cause cites.
+func (c Cause) Events() (events []*history.Event) {
+	for _, x := range slices.Concat(c.Clauses, c.FlawClauses) {
+		if x.Event != nil {
+			events = append(events, x.Event)
+		}
+	}
+	return events
+}
+
+// analysis looks at one violation.
+type analysis struct {
+	*Data
+
+	v      checker.Violation
+	at     time.Duration // see StateTime
+	grants []*ledger.Grant
+	// clock is set by a finder if a clock fault is large enough to explain what it has found.
+	clock *Clause
+	// lostLocks are the versions by which calls lost their locks before they accessed data.
+	lostLocks []*ledger.Version
+	// raced are the keys whose outdated values a call had when it wrote. The clauses cite only one of them.
+	raced []string
+	// focus is the one of several locks that the finders of a job look at, see keys.Place; "" = all.
+	focus string
+}
+
+// finder lists the facts of one way in which a violation comes about; nil if the ledger does not show that way.
+type finder func() []Clause
+
+// Explain finds the cause of a violation.
+func (d *Data) Explain(v checker.Violation) Cause {
+	a := &analysis{Data: d, v: v, at: StateTime(v)}
+	c := Cause{Clauses: a.find()}
+	isFallback := c.Clauses == nil && d.header.Opaque
+	if isFallback {
+		c.Clauses = d.subject.fallback(a)
+	}
+	if c.shape, c.clockSuspected = shapeOf(c.Clauses), a.clock != nil; c.clockSuspected && d.needsClocks(c.shape) {
+		c.Clauses = append(c.Clauses, *a.clock)
+	}
+	var blamed *Clause
+	if c.Kind, blamed = d.name(c.Clauses); blamed != nil {
+		if c.Source = d.blamedLine(blamed); !blamed.isAmbiguous() {
+			c.Signature = d.signature(blamed)
+		}
+	}
+	c.Source = cmp.Or(blockingLine(c.Clauses), c.Source)
+	c.Grants = a.grants
+	d.diagnose(v, &c)
+	if isFallback && c.Kind == nil && c.Flaw != nil {
+		c.Clauses = nil // the last replies say nothing beside a flaw
+	}
+	c.Kind, c.Exact = d.subject.worded(c.Kind), a.exactSignature(c, blamed)
+	if c.Kind != nil && c.Kind.Name == "overlap/unlocked/refused" && blamed.Request.OnlyReads() {
+		c.Kind.About = "the work runs without the lock, after a read that found another's" // a read is never refused
+	}
+	c.Clauses = append(c.Clauses, a.vainAttempt(c.Clauses)...)
+	c.Clauses = append(c.Clauses, a.preemptions()...)
+	c.FlawClauses = append(c.FlawClauses, a.uncitedFailure(c.Clauses)...)
+	if race := ThreadRace(d.History, c.Clauses); race != nil && Abort(d.History) == nil {
+		c.Source = race.Source
+	}
+	for _, g := range a.grants {
+		for _, w := range g.Writes {
+			c.shown = append(c.shown, w.By, w.Writer)
+		}
+	}
+	for _, end := range a.lostLocks {
+		if c.shown = append(c.shown, end.Previous.Writer, end.By); end.Next.Exists() {
+			c.shown = append(c.shown, end.Next.By)
+		}
+	}
+	return c
+}
+
+func (a *analysis) find() []Clause {
+	if abort := AbortBy(a.History, a.v); abort != nil {
+		return a.aborted(abort)
+	}
+	if len(a.v.Processes) == 0 {
+		return nil
+	}
+	return a.subject.find(a)
+}
+
+func (a *analysis) ofLock() []Clause {
+	switch a.v.Kind {
+	case checker.KindOverlap, checker.KindTwoLeaders:
+		return a.overlap()
+	case checker.KindUnrecovered:
+		return a.first(a.overlapInRecovery, a.stuck)
+	case checker.KindLostExtended, checker.KindLossUnsignalled:
+		return a.first(a.revived, a.falselyExtended)
+	case checker.KindForeignRenewal:
+		return a.foreignRenewal()
+	case checker.KindUngranted:
+		return a.ungranted()
+	case checker.KindNotRenewed:
+		return a.notRenewed()
+	case checker.KindNotExtended:
+		return a.notExtended()
+	case checker.KindKeyOrder:
+		return a.deadlock()
+	case checker.KindBlocked:
+		return a.first(a.leftInQueue, a.leakedNode, a.asleep)
+	case checker.KindOrphan:
+		return a.first(a.revivedKey, a.stuck)
+	case checker.KindStuck, checker.KindPending, checker.KindPhantomEffect:
+		return a.stuck()
+	case checker.KindClobbered:
+		return a.first(a.clobbered, a.stuck)
+	case checker.KindEarlyGrant:
+		return a.earlyGrant()
+	case checker.KindLateWrite:
+		return a.lateWrite()
+	case checker.KindWrongCount:
+		return a.wrongCount()
+	case checker.KindErrors, checker.KindFalseRefusal:
+		return a.errors()
+	case checker.KindIllegalRefusal:
+		return a.first(a.refusedForLeftover, a.errors)
+	case checker.KindIllegalQuery:
+		return a.wrongAnswer()
+	case checker.KindHolderRefused:
+		return a.first(a.lostDuringHold, a.refusedHolder, a.errors)
+	case checker.KindIllegalDenial:
+		return a.first(a.interference, a.refusedHolder)
+	case checker.KindFreedInside:
+		return a.interference()
+	case checker.KindNeedlessError:
+		return a.needless()
+	case checker.KindTokenFell, checker.KindTokenReused:
+		return a.fencing()
+	}
+	return nil
+}
+
+// first is the result of the first finder whose facts have a name, or else of the first that has any.
+func (a *analysis) first(finders ...finder) (unnamed []Clause) {
+	var clock *Clause
+	for _, find := range finders {
+		a.clock = nil
+		clauses := find()
+		if kind, _ := a.name(clauses); kind != nil || a.clock != nil && a.needsClocks(shapeOf(clauses)) {
+			return clauses
+		} else if unnamed == nil {
+			unnamed, clock = clauses, a.clock
+		}
+	}
+	a.clock = clock
+	return unnamed
+}
+
+// StateTime is when the servers' data shows a violation: at the start of an overlap, in the middle of a lasting
+// condition, and otherwise at its end.
+func StateTime(v checker.Violation) time.Duration {
+	switch v.Kind {
+	case checker.KindOverlap, checker.KindTwoLeaders, checker.KindReleasedEarly:
+		return v.From
+	case checker.KindStuck, checker.KindStarvation, checker.KindPending, checker.KindBlocked, checker.KindKeyOrder,
+		checker.KindOrphan, checker.KindSessionRemains, checker.KindErrors, checker.KindUnrecovered,
+		checker.KindPhantomEffect, checker.KindClobbered, checker.KindLeftBehind, checker.KindNoWork, checker.KindNoDuty:
+		return v.From + (v.To-v.From)/2
+	}
+	return v.To
+}
+
+// cited is the last of the violation's events that satisfies a test; nil if there is none.
+func (a *analysis) cited(test func(*history.Event) bool) *history.Event {
+	for _, index := range slices.Backward(a.v.Events) {
+		if e := a.Event(index); e != nil && test(e) {
+			return e
+		}
+	}
+	return nil
+}

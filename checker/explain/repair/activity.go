@@ -1,0 +1,78 @@
+package repair
+
+import (
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/explain/cause"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
+)
+
+// byActivity puts the steps for what a client was seen to do before those for one that was merely silent.
+func byActivity(disconnected string, silent ...step) []step {
+	return append([]step{
+		given(loopBlocked, unblockTheLoop),
+		given(sessionGone, "Create a new ZooKeeper client when the session has expired. Every call of the "+
+			"old one fails from then on."),
+		given(deadWrites, replaceTheConnection),
+		given(lateTimeout, "The client waits too long for a lost reply. Set its timeout well below the lease."),
+		given(hangs, "Give the client a timeout for connecting and for each request, well below the lease. "+
+			"It must close the connection, so that the next attempt uses a new one."),
+		given(unconnected, disconnected),
+	}, silent...)
+}
+
+const unblockTheLoop = "Nothing else runs while the event loop is blocked, not even a renewal. Move the blocking " +
+	"code to another thread and wait for that before the release, or use its asynchronous form."
+
+// A client library can fail a call on a dead connection without any trace. So these steps cannot claim that the program
+// has stopped calling it.
+const (
+	replaceTheConnection = "The client keeps writing to a connection that has ended. Close it after an error, and " +
+		"connect again."
+	reconnectToAcquire = "After a connection has failed, open a new one to the current server, with pauses of at most " +
+		"the lease. A retry on the old one fails without a request."
+	reconnectToRenew = "No renewal gets through after the connection has failed. Make sure that the renewer outlives " +
+		"that error, and that its next attempt uses a new connection."
+	reconnectToLead = "No request follows the loss of the connection. Make sure that the loop outlives that error, and " +
+		"that its next attempt uses a new connection."
+	reconnectOrReset = "No connection has worked since one failed. If the client does not connect again, make it do " +
+		"so. Also check that the error leaves no flag, mutex or other state set."
+)
+
+// showing limits a step to the runs with a sign.
+func (s step) showing(shown *sign) step {
+	s.shown = shown
+	return s
+}
+
+// hungUntilTimeout is true if the client did close the connection of a hanging request in the end.
+func hungUntilTimeout(f cause.Facts) bool {
+	c := f.Find(cause.Hung)
+	return c != nil && c.Request.Closed != 0 && f.Crash(c.Request.Process, c.Request.Closed) == nil
+}
+
+// endedAfterError is true if no renewer was left after a renewal had failed.
+func endedAfterError(f cause.Facts) bool { return f.Has(cause.RenewerEnded) && f.Has(cause.Replied) }
+
+// holdEndedEarly is true if the holder did stop, and the violation is that it had to.
+func holdEndedEarly(f cause.Facts) bool { return f.Violation.Kind == checker.KindNotRenewed }
+
+// mayHaveTimedOut is true of a renewer that seems to hang. A timeout that leaves the connection open is not on record.
+func mayHaveTimedOut(f cause.Facts) bool { return f.Has(cause.Hung) && !f.Has(cause.RenewerEnded) }
+
+// lostItsConnection is true if a client fell silent after the connection of its last request had ended. Other threads
+// of its machine may have a working one.
+func lostItsConnection(f cause.Facts) bool {
+	c := f.Find(cause.Replied)
+	return f.Has(cause.Disconnected, cause.WroteInVain) ||
+		c != nil && c.Request.Arrived == 0 && c.Request.Reset+c.Request.Closed != 0 && polls(f)
+}
+
+// localError is the error in which the calls of a client ended without a request; "" if they did not.
+func localError(f cause.Facts) string {
+	for _, c := range f.Clauses {
+		if (c.Fact == cause.Faulted || c.Fact == cause.FailedAgain) && f.Has(cause.Silent) {
+			return lockcode.KindOf(c.Event.Error)
+		}
+	}
+	return ""
+}
