@@ -89,7 +89,7 @@ linters:
             - github.com/picklock-dev/picklock/internal/base
             - github.com/picklock-dev/picklock/sim
         scenarios:
-          files: ["${config-path}/scenarios/**", "${config-path}/internal/trial/**", "!$test"]
+          files: ["${config-path}/scenarios/**", "${config-path}/scenarios/table/trial/**", "!$test"]
           list-mode: strict
           allow:
             - $gostd
@@ -99,7 +99,7 @@ linters:
             - github.com/picklock-dev/picklock/checker/anomaly
             - github.com/picklock-dev/picklock/internal/base
             - github.com/picklock-dev/picklock/checker/explain
-            - github.com/picklock-dev/picklock/internal/trial
+            - github.com/picklock-dev/picklock/scenarios/table/trial
             - github.com/picklock-dev/picklock/scenarios
             - github.com/picklock-dev/picklock/sim
             - github.com/go-zookeeper/zk

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/base/faultkind"
+	"github.com/picklock-dev/picklock/faults/faultkind"
 )
 
 // Fault is one thing that goes wrong once: what happens, to whom, how strongly and when.
@@ -47,7 +47,7 @@ type Fault struct {
 type Kind int
 
 // The kinds of faults. docs/reference/faults.md has the syntax and an example of each, and
-// internal/base/faultkind its row.
+// faults/faultkind its row.
 const (
 	Crash        Kind = iota + 1 // the process dies, its connections with it
 	Restart                      // a crashed or running machine comes back

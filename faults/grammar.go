@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/base/faultkind"
+	"github.com/picklock-dev/picklock/faults/faultkind"
 )
 
 // form is one way to write a kind of fault.

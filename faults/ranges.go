@@ -3,7 +3,7 @@ package faults
 import (
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/base/faultkind"
+	"github.com/picklock-dev/picklock/faults/faultkind"
 )
 
 // draw chooses some fields of a fault.

@@ -3,7 +3,7 @@ package faults
 import (
 	"slices"
 
-	"github.com/picklock-dev/picklock/internal/base/faultkind"
+	"github.com/picklock-dev/picklock/faults/faultkind"
 )
 
 // Trait is a set of properties of a kind of fault.

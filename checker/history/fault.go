@@ -3,7 +3,7 @@ package history
 import (
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/base/faultkind"
+	"github.com/picklock-dev/picklock/faults/faultkind"
 )
 
 // Fault describes an injected fault. The machine that it was injected into is the Node of its event.

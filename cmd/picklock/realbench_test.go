@@ -10,9 +10,9 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/plots"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/realload"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/realload"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 

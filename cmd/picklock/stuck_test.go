@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	counts "github.com/picklock-dev/picklock/internal/base/effort"
 	"github.com/picklock-dev/picklock/internal/dev/long"
+	counts "github.com/picklock-dev/picklock/scenarios/effort"
 )
 
 // Without oversleeping, each simulation of this seed has tens of thousands of requests, and there are several.

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	counts "github.com/picklock-dev/picklock/internal/base/effort"
+	counts "github.com/picklock-dev/picklock/scenarios/effort"
 )
 
 var beside = flag.String("beside", "", "a checkout of another release, for the ratios of the benchmarks")

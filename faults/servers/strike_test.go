@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/picklock-dev/picklock/internal/base/faultkind"
+	"github.com/picklock-dev/picklock/faults/faultkind"
 	"github.com/picklock-dev/picklock/sim/redis"
 )
 

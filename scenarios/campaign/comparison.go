@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"github.com/picklock-dev/picklock/checker/anomaly"
-	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/scenarios/table/trial"
 )
 
 // Comparison runs locks with the same seeds and counts what happened to each. Unlike a Campaign it expects nothing and

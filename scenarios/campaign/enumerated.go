@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/internal/base/gap"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/gap"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 )
 

@@ -4,9 +4,9 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/scenarios/table/trial"
 )
 
 // observed marks a task as a trial. Thousands of cases share a few workloads, so the faults travel apart from the

@@ -15,10 +15,10 @@ import (
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
-	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
+	"github.com/picklock-dev/picklock/scenarios/table/trial"
 )
 
 // task is what a worker is to run: a block of seeds, one after the other.

@@ -10,11 +10,11 @@ import (
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/internal/base/moment"
-	"github.com/picklock-dev/picklock/internal/base/trail"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/survey"
+	"github.com/picklock-dev/picklock/scenarios/internal/trail"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
+	"github.com/picklock-dev/picklock/scenarios/table/moment"
 	"github.com/picklock-dev/picklock/sim"
 )
 

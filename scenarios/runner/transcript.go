@@ -6,7 +6,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/internal/base/trail"
+	"github.com/picklock-dev/picklock/scenarios/internal/trail"
 	"github.com/picklock-dev/picklock/sim"
 )
 

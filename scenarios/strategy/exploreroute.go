@@ -1,7 +1,7 @@
 package strategy
 
 import (
-	"github.com/picklock-dev/picklock/internal/base/trail"
+	"github.com/picklock-dev/picklock/scenarios/internal/trail"
 	"github.com/picklock-dev/picklock/sim"
 )
 

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/faultkind"
+	"github.com/picklock-dev/picklock/faults/faultkind"
 )
 
 // Never is the end of a fault whose duration is not known.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/faultkind"
+	"github.com/picklock-dev/picklock/faults/faultkind"
 )
 
 // In lists the impacts of a history, whose clients are the machines that made calls.

@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/picklock-dev/picklock/internal/base/effort"
 	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/scenarios/effort"
 )
 
 // TestLongestLeases runs correct programs with the longest leases allowed. The length alone must reach no limit.

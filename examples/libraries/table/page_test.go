@@ -29,7 +29,7 @@ func TestPage(t *testing.T) {
 
 func TestCatalogHasTheBuiltInColumns(t *testing.T) {
 	checkout, _ := published(t)
-	files, err := os.ReadDir(checkout.Path("cmd/picklock/internal/compare/cases/columns"))
+	files, err := os.ReadDir(checkout.Path("scenarios/table/cases/columns"))
 	must(t, err)
 	// The column reentry applies only to some locks, so the table of libraries leaves it out.
 	files = slices.DeleteFunc(files, func(file os.DirEntry) bool { return file.Name() == "reentry.yaml" })

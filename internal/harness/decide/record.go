@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker/explain/accepted"
-	"github.com/picklock-dev/picklock/internal/base/gap"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/campaign/passing"
+	"github.com/picklock-dev/picklock/scenarios/gap"
 )
 
 // recordedAs names the scenario of a row in a record, with the settings that change how its cases run.

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker/tally"
-	"github.com/picklock-dev/picklock/internal/base/gap"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/gap"
 )
 
 // RowStatus is how a row is counted and drawn.

@@ -3,8 +3,8 @@ package plan
 import (
 	"path"
 
-	"github.com/picklock-dev/picklock/internal/base/gap"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/scenarios/gap"
 )
 
 // MustReturn reports whether a base run has the plain call of the program: without a rival, a fault or long work.

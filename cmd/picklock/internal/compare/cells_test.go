@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
-	"github.com/picklock-dev/picklock/internal/base/moment"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/scenarios/table/cases"
+	"github.com/picklock-dev/picklock/scenarios/table/moment"
 )
 
 // TestEachFaultDoesHarm names, for each column, a lock that it breaks and one that survives it.

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker/anomaly"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
-	"github.com/picklock-dev/picklock/internal/trial"
+	"github.com/picklock-dev/picklock/scenarios/table/cases"
+	"github.com/picklock-dev/picklock/scenarios/table/trial"
 )
 
 // A control is a case without its fault. If it is bad, the fault is not to blame, but the lock still is. So the control

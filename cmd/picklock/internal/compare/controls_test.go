@@ -7,12 +7,12 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker/anomaly"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/dev/long"
-	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/scenarios/table/cases"
+	"github.com/picklock-dev/picklock/scenarios/table/trial"
 )
 
 // excludesNobody makes one attempt, and ignores a refusal.

@@ -3,7 +3,7 @@ package compare
 import (
 	"embed"
 
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
+	"github.com/picklock-dev/picklock/scenarios/table/cases"
 )
 
 //go:embed plots/*.yaml

@@ -13,7 +13,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/outdir"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/verify"
-	"github.com/picklock-dev/picklock/internal/trial"
+	"github.com/picklock-dev/picklock/scenarios/table/trial"
 )
 
 func quietCommand(ctx context.Context) *cobra.Command {

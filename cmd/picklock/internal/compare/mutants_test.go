@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/scenarios/table/cases"
 )
 
 // beyondTheTable lists the mutants that cannot get a worse row, by the reason.

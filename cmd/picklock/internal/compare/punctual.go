@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
-	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/scenarios/table/cases"
+	"github.com/picklock-dev/picklock/scenarios/table/trial"
 )
 
 // Waiters oversleep to make the search cheap. The last stage of a cell repeats what people will read, its

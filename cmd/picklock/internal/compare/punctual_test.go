@@ -6,8 +6,8 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/anomaly"
 	"github.com/picklock-dev/picklock/internal/dev/long"
-	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/table/trial"
 )
 
 // repeatedCell has a late witness for each seed from 1 to 3. It gets the results that onTime gives for their seeds.

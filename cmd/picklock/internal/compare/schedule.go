@@ -5,11 +5,11 @@ import (
 	"context"
 	"iter"
 
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
-	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/scenarios/table/cases"
+	"github.com/picklock-dev/picklock/scenarios/table/trial"
 )
 
 // batch is a group of cases with one seed. Its runs are

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/anomaly"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
-	"github.com/picklock-dev/picklock/internal/base/moment"
-	"github.com/picklock-dev/picklock/internal/trial"
+	"github.com/picklock-dev/picklock/scenarios/table/cases"
+	"github.com/picklock-dev/picklock/scenarios/table/moment"
+	"github.com/picklock-dev/picklock/scenarios/table/trial"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/picklock-dev/picklock/internal/trial"
+	"github.com/picklock-dev/picklock/scenarios/table/trial"
 )
 
 // symptom is what the runs of a cell share that probably have one cause. See trial.Result.Symptoms.

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/table/cases"
 )
 
 // table has a row for each lock and a column for each fault.

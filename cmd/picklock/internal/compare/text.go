@@ -10,10 +10,10 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	texttable "github.com/picklock-dev/picklock/internal/base/table"
 	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/scenarios/table/cases"
 )
 
 const defaultWidth = 80

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/base/moment"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/usage"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/table/moment"
 )
 
 // IsCase reports whether a word is meant as a case of a built-in column, such as pause/after/waiter/acquire-1.

@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/measure"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
+	"github.com/picklock-dev/picklock/scenarios/table/cases"
 )
 
 // subject is a built-in lock with the scenarios that it can run.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/base/moment"
+	"github.com/picklock-dev/picklock/scenarios/table/moment"
 	"github.com/picklock-dev/picklock/sim"
 )
 

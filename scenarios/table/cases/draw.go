@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/base/moment"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/table/moment"
 	"github.com/picklock-dev/picklock/sim"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/base/moment"
+	"github.com/picklock-dev/picklock/scenarios/table/moment"
 )
 
 // situation is a workload in which c1 meets the fault.

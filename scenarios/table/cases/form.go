@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/internal/base/document"
-	"github.com/picklock-dev/picklock/internal/base/moment"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/table/moment"
 )
 
 // The placeholders in the faults of a form.
