@@ -9,8 +9,8 @@ import (
 	"gonum.org/v1/plot/plotter"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/picklock-dev/picklock/internal/base/formula"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/reports/chart/formula"
 )
 
 // phaseCurve is a predicted threshold: one quantity as a function of the other, in the numbers of their axes.

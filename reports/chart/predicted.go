@@ -10,8 +10,8 @@ import (
 	"gonum.org/v1/plot/plotter"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/picklock-dev/picklock/internal/base/formula"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/reports/chart/formula"
 )
 
 // prediction is a formula for one kind of plot of a sweep.

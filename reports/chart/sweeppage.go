@@ -14,8 +14,8 @@ import (
 
 	"gonum.org/v1/plot/vg"
 
-	"github.com/picklock-dev/picklock/internal/base/theme"
 	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/reports/theme"
 )
 
 //go:embed sweeppage.html

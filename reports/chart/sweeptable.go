@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/measure"
-	"github.com/picklock-dev/picklock/internal/base/formula"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/reports/chart/formula"
 )
 
 func sweepRows(runs []measure.SweepRun) [][]string {

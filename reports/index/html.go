@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/base/theme"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/reports/ci"
+	"github.com/picklock-dev/picklock/reports/theme"
 )
 
 var style = theme.CSS

@@ -11,7 +11,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/base/theme"
+	"github.com/picklock-dev/picklock/reports/theme"
 )
 
 //go:embed assets

@@ -13,9 +13,9 @@ import (
 	"gonum.org/v1/plot/vg"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
-	"github.com/picklock-dev/picklock/internal/base/theme"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/reports/theme"
 )
 
 //go:embed page.html

@@ -10,7 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/export"
+	"github.com/picklock-dev/picklock/reports/export"
 	"github.com/picklock-dev/picklock/reports/spacetime"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/export"
+	"github.com/picklock-dev/picklock/reports/export"
 	"github.com/picklock-dev/picklock/reports/spacetime"
 )
 
