@@ -32,7 +32,6 @@ linters:
             - github.com/picklock-dev/picklock/impl
             - github.com/picklock-dev/picklock/internal/base/near
             - github.com/picklock-dev/picklock/internal/base/quantity
-            - github.com/picklock-dev/picklock/checker/facts/subject
             - github.com/picklock-dev/picklock/internal/base/zkreplies
             - github.com/go-zookeeper/zk
             - github.com/jonboulle/clockwork
@@ -40,15 +39,57 @@ linters:
             - golang.org/x/sys/unix
         # Judges any history, also one that was recorded elsewhere.
         checker:
-          files: ["${config-path}/checker/**", "!${config-path}/checker/measure/**", "!$test"]
+          files:
+            - "${config-path}/checker/**"
+            - "!${config-path}/checker/{anomaly,explain,facts,foreign,measure}/**"
+            - "!$test"
+          list-mode: strict
+          allow:
+            - $gostd
+            - github.com/picklock-dev/picklock/checker$
+            - github.com/picklock-dev/picklock/checker/explain/evidence
+            - github.com/picklock-dev/picklock/checker/explain/ledger
+            - github.com/picklock-dev/picklock/checker/facts
+            - github.com/picklock-dev/picklock/checker/history
+            - github.com/picklock-dev/picklock/checker/internal
+            - github.com/picklock-dev/picklock/checker/linearizability
+            - github.com/picklock-dev/picklock/checker/measure
+            - github.com/picklock-dev/picklock/checker/mechanism
+            - github.com/picklock-dev/picklock/checker/porcupinepage
+            - github.com/picklock-dev/picklock/internal/base
+            - github.com/anishathalye/porcupine
+            - github.com/go-json-experiment/json
+            - github.com/picklock-dev/picklock/faults/faultkind
+        # What every rule starts from.
+        facts:
+          files:
+            - "${config-path}/checker/facts/**"
+            - "!$test"
+          list-mode: strict
+          allow:
+            - $gostd
+            - github.com/picklock-dev/picklock/checker/facts
+            - github.com/picklock-dev/picklock/checker/history
+            - github.com/picklock-dev/picklock/faults/faultkind
+        # A table without imports, so that the checker can read it too.
+        faultkind:
+          files:
+            - "${config-path}/faults/faultkind/**"
+            - "!$test"
+          list-mode: strict
+          allow:
+            - $gostd
+        # Reads other tools' histories, and words the second opinion as verdicts.
+        foreign:
+          files:
+            - "${config-path}/checker/foreign/**"
+            - "${config-path}/checker/anomaly/verdict/**"
+            - "!$test"
           list-mode: strict
           allow:
             - $gostd
             - github.com/picklock-dev/picklock/checker
             - github.com/picklock-dev/picklock/internal/base
-            - github.com/picklock-dev/picklock/checker/explain/evidence
-            - github.com/picklock-dev/picklock/checker/explain/ledger
-            - github.com/anishathalye/porcupine
             - github.com/go-json-experiment/json
         # Has no verdicts, and so may measure overlaps as the table does.
         measure:
@@ -57,10 +98,9 @@ linters:
           allow:
             - $gostd
             - github.com/picklock-dev/picklock/checker
-            - github.com/picklock-dev/picklock/checker/anomaly
         # A second opinion on the checker, so it shares only the events of a history.
         anomaly:
-          files: ["${config-path}/checker/anomaly/**", "!$test"]
+          files: ["${config-path}/checker/anomaly/*.go", "!$test"]
           list-mode: strict
           allow:
             - $gostd
@@ -89,22 +129,20 @@ linters:
             - github.com/picklock-dev/picklock/internal/base
             - github.com/picklock-dev/picklock/sim
         scenarios:
-          files: ["${config-path}/scenarios/**", "${config-path}/scenarios/table/trial/**", "!$test"]
+          files: ["${config-path}/scenarios/**", "!$test"]
           list-mode: strict
           allow:
             - $gostd
             - github.com/picklock-dev/picklock/checker
             - github.com/picklock-dev/picklock/faults
             - github.com/picklock-dev/picklock/impl
-            - github.com/picklock-dev/picklock/checker/anomaly
             - github.com/picklock-dev/picklock/internal/base
-            - github.com/picklock-dev/picklock/checker/explain
-            - github.com/picklock-dev/picklock/scenarios/table/trial
             - github.com/picklock-dev/picklock/scenarios
             - github.com/picklock-dev/picklock/sim
             - github.com/go-zookeeper/zk
             - github.com/jonboulle/clockwork
             - github.com/redis/go-redis/v9
+            - golang.org/x/sys/unix
         reports:
           files: ["${config-path}/reports/**", "!$test"]
           list-mode: strict
@@ -114,20 +152,18 @@ linters:
             - github.com/picklock-dev/picklock/checker
             - github.com/picklock-dev/picklock/faults
             - github.com/picklock-dev/picklock/internal/base
-            - github.com/picklock-dev/picklock/checker/explain
             - github.com/picklock-dev/picklock/reports
+            - github.com/yuin/gopher-lua
             - golang.org/x/image
             - gonum.org/v1/plot
-        # Below every other package, except for the events of a history.
+        # Below every other package.
         base:
           files: ["${config-path}/internal/base/**", "!$test"]
           list-mode: strict
           allow:
             - $gostd
-            - github.com/picklock-dev/picklock/checker/history
             - github.com/picklock-dev/picklock/internal/base
             - github.com/goccy/go-yaml
-            - github.com/yuin/gopher-lua
             - golang.org/x/sys
             - golang.org/x/text
         # Reads what a run has recorded, and runs nothing.
@@ -139,7 +175,6 @@ linters:
             - github.com/picklock-dev/picklock/checker
             - github.com/picklock-dev/picklock/impl$
             - github.com/picklock-dev/picklock/internal/base
-            - github.com/picklock-dev/picklock/checker/explain
         dev:
           files: ["!$test", "!${config-path}/internal/dev/**"]
           deny:
@@ -148,7 +183,7 @@ linters:
         unlayered:
           files:
             - "${config-path}/internal/**"
-            - "!${config-path}/internal/{anomaly,base,dev,explain,harness,trial}/**"
+            - "!${config-path}/internal/{base,dev,harness}/**"
             - "!$test"
           list-mode: strict
           allow:
@@ -238,7 +273,7 @@ linters:
     warn-unused: true
     rules:
       - {path: '_test\.go$', linters: [forbidigo, funlen]}
-      - {path-except: ^(sim|impl|checker|faults|scenarios|reports|checker/explain)/, linters: [forbidigo]}
+      - {path-except: ^(sim|impl|checker|faults|scenarios|reports)/, linters: [forbidigo]}
       - {path-except: ^impl/, linters: [forbidigo], text: held across}
       - {path-except: '^checker/[^/]+\.go$', linters: [forbidigo], text: rules read the ownership}
       - path-except: '^(checker/[^/]+\.go$|checker/explain/|reports/|scenarios/(campaign|internal/warning)/)'
@@ -253,6 +288,8 @@ linters:
       - {path: ^scenarios/, linters: [depguard], text: "'(crypto/rand|os/exec|testing)'"}
       # In the bubble the runtime's clock is virtual and follows the engine; the watchdog of run.go lives outside.
       - {path: '^sim/(run|wire|world)\.go$', linters: [forbidigo], text: the real clock}
+      # It measures real servers in real time.
+      - {path: ^scenarios/realload/, linters: [forbidigo]}
       - {source: '://', linters: [lll]} # an address cannot be broken
 
 formatters:

@@ -10,6 +10,8 @@ export PICKLOCK_CI_SCRATCH=$scratch
 cache=${XDG_CACHE_HOME:-$HOME/.cache}
 tools=$cache/picklock/ci
 picklock=$scratch/bin/picklock
+# shellcheck disable=SC2034 # for the scripts that source this one
+programs=internal/tests/programs # the module of the programs that test picklock
 export PATH=$PATH:$cache/picklock-delve/bin:$tools/node/bin
 mkdir -p "$scratch/bin" "$scratch/tree"
 
@@ -32,8 +34,8 @@ packages() {
 
 	# The guests' libraries go into a copy, so nothing is left in the tree.
 	tar -c --exclude node_modules --exclude maven/lib internal/harness/guest internal/release examples/guests \
-		examples/internal/comparison examples/internal/generated/program/guests \
-		examples/findings examples/internal/releases/{node,python,releases.py} cmd/picklock/internal/{starter/templates,fixes/examples} | tar -x -C "$scratch/tree"
+		internal/tests/programs/comparison internal/tests/programs/generated/program/guests \
+		examples/findings internal/tests/programs/releases/{node,python,releases.py} cmd/picklock/internal/{starter/templates,fixes/examples} | tar -x -C "$scratch/tree"
 	npm_install examples/guests/node
 	maven_install examples/guests/maven
 }
@@ -64,9 +66,12 @@ is_shown() {
 
 # lint_module DIRECTORY: in the modules beside the main one, only code that is newer than their check is linted.
 lint_module() {
-	local linter config=$PWD/.ci/modules.yml
+	local linter patch config=$PWD/.ci/modules.yml
 	linter=$(go -C internal/dev/lint tool -n golangci-lint)
-	(cd "$1" && "$linter" run --config "$config")
+	patch=$(mktemp -p "$scratch")
+	# Only a diff of the whole repository shows a file that has moved into the module.
+	git diff --find-renames -l0 f77446a -- '*.go' | sed -e 's|^+++ b/|+++ b/../|' -e "s|^+++ b/\.\./$1/|+++ b/|" >"$patch"
+	(cd "$1" && "$linter" run --config "$config" --new-from-patch "$patch")
 }
 
 apt_install() {

@@ -16,7 +16,7 @@ func TestEachExcerptHasCodeAndKnownNames(t *testing.T) {
 	}
 	for _, e := range excerpts {
 		if e.Code() == "" {
-			t.Errorf("%s has no code; add it to the table in examples/internal/repairs", e.ID)
+			t.Errorf("%s has no code; add it to the table in internal/tests/programs/repairs", e.ID)
 		}
 		for pattern := range strings.FieldsSeq(e.names) {
 			if !slices.ContainsFunc(known, func(name string) bool { return cause.Matches(pattern, name) }) {

@@ -54,10 +54,13 @@ var mainModule = func() string {
 	return ""
 }()
 
+// lockDirectories hold the project's own code under test.
+var lockDirectories = []string{"/examples/", "/impl/", "/internal/tests/programs/"}
+
 func isHarness(f runtime.Frame) bool {
 	rest, ours := strings.CutPrefix(f.Function, module)
-	return ours && !strings.HasSuffix(f.File, "_test.go") && !strings.HasPrefix(rest, "/examples/") &&
-		!strings.HasPrefix(rest, "/impl/") && !strings.Contains(rest, "/testdata/")
+	isLock := slices.ContainsFunc(lockDirectories, func(prefix string) bool { return strings.HasPrefix(rest, prefix) })
+	return ours && !isLock && !strings.HasSuffix(f.File, "_test.go") && !strings.Contains(rest, "/testdata/")
 }
 
 // Owns reports whether a frame is in the lock itself, and not in Go, picklock or a client library.

@@ -18,7 +18,7 @@ var sample = map[string]string{
 	"command/out/campaign/results.jsonl": "first block\n",
 	"command/out/run/verdict.json": `{"defect": "overlap/expired",
 		"verdicts": [{"property": "order", "result": "holds"}]}`,
-	"command/out/run/story.txt":         "1. 0.005 s  c1  examples/internal/plain.go:63  SET job\n",
+	"command/out/run/story.txt":         "1. 0.005 s  c1  internal/tests/programs/plain.go:63  SET job\n",
 	"command/out/run/plots/holders.svg": "<svg/>",
 	"command/out/index.html":            "<td>2026-01-02 10:20:30</td>",
 	"command/out/compare.csv": "lock,fault,runs,overlap,not_linearizable,stale_write,stuck,refused,failed,gave_up\n" +
@@ -95,7 +95,7 @@ func TestEachChangeHasItsKind(t *testing.T) {
 		{"<svg/>", "<svg></svg>", []kind{file}},
 		{`"a2"`, `"b2"`, []kind{hash}},
 		{"00000000000000a3", "00000000000000b3", []kind{hash}},
-		{"examples/internal", "internal/tests", nil},
+		{"internal/tests/programs", "internal/tests", nil},
 		{`"seconds": 1.5`, `"seconds": 2.5`, nil},
 		{"(0.01s)", "(0.02s)", nil},
 		{"goroutine 17", "goroutine 18", nil},

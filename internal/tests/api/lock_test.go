@@ -1,5 +1,5 @@
 // Package api_test drives the whole system through the API of the root package. Which locks pass and fail is pinned in
-// examples/internal/corpus.
+// internal/tests/programs/corpus.
 package api_test
 
 import (

@@ -7,7 +7,7 @@ import "slices"
 // whole pass through the fault table. Their variants for readers and keys have no more than that to begin with.
 var halved = []string{
 	"acquire-faults", "release-faults", "renewal-faults", "handoff", "stampede",
-	// These have only faults that are disturbances too. TestYield in examples/internal/generated measures the loss.
+	// These have only faults that are disturbances too. TestYield in internal/tests/programs/generated measures the loss.
 	"job-release-faults", "job-renewal-faults", "job-crash", "job-partition", "job-paused",
 	"loop-crash", "loop-partition", "loop-paused", "loop-stop", "loop-stop-early",
 }
