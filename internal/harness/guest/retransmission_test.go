@@ -2,6 +2,7 @@ package guest
 
 import (
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
