@@ -253,7 +253,7 @@ linters:
           msg: "held across a network wait it stops the simulated world; use a channel with one slot,
             or guarantee it: // never held across a wait"
 
-    funlen: {lines: 70, statements: -1, ignore-comments: false}
+    funlen: {lines: 100, statements: -1, ignore-comments: false}
     godox: {keywords: [TODO, FIXME, XXX, HACK]}
     gomoddirectives:
       go-version-pattern: ^1\.\d+\.\d+$

@@ -7,8 +7,8 @@ import (
 	"github.com/picklock-dev/picklock/checker/explain/cause"
 )
 
-// excerptCode has the code of each excerpt after a line "-- ID --". The tests of internal/tests/programs/repairs write it
-// from the locks in examples/textbook, and check that the suite fails a broken variant of each.
+// excerptCode has the code of each excerpt after a line "-- ID --". The tests of internal/tests/programs/repairs write
+// it from the locks in examples/textbook, and check that the suite fails a broken variant of each.
 //
 //go:embed excerpts.txt
 var excerptCode string

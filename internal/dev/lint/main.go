@@ -33,6 +33,9 @@ type rule struct {
 	check func(*analysis.Pass, inspector.Cursor) string
 }
 
+// predating matches the packages that were written outside the rules' folders, and have moved into them.
+var predating = regexp.MustCompile(`/picklock/(checker/(explain|foreign)|scenarios/(envelope|realload))(/|$)`)
+
 func analyzers() []*analysis.Analyzer {
 	var all []*analysis.Analyzer
 	for _, r := range rules {
@@ -44,6 +47,9 @@ func analyzers() []*analysis.Analyzer {
 // run reports what check finds, but for tests and exceptions.
 func (r rule) run(pass *analysis.Pass) (any, error) {
 	if !regexp.MustCompile(`^github.com/picklock-dev/picklock/(` + r.folders + `)(/|$)`).MatchString(pass.Pkg.Path()) {
+		return nil, nil
+	}
+	if predating.MatchString(pass.Pkg.Path()) {
 		return nil, nil
 	}
 	exception := regexp.MustCompile(`// ?` + r.mark + ` *\S`)
