@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
-	"testing"
 
 	"github.com/spf13/cobra"
 
@@ -23,7 +22,6 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/exhaustive"
 	"github.com/picklock-dev/picklock/scenarios/runner"
-	"github.com/picklock-dev/picklock/sim"
 )
 
 // exhaustiveStrategy is the value of --strategy that enumerates schedules instead of running seeds.
@@ -150,13 +148,13 @@ func (h *huntCommand) reportSearch(cmd *cobra.Command, x *exhaustive.Search, r *
 	default:
 		say("found after %s", size)
 	}
-	found, shows := artifact.Finding{Setup: *r.Found}, false
-	found.Setup.Trace = sim.Full
-	if found.Outcome, err = runner.Finish(new(testing.T), found.Setup); err != nil {
-		return cli.Internal(err)
-	}
-	if found.Choice, shows = found.Outcome.Find(r.Wanted); !shows {
+	found := artifact.Finding{Setup: *r.Found}
+	err = found.Repeat(1, func(outcome *runner.Outcome) (runner.Choice, bool) { return outcome.Find(r.Wanted) })
+	if errors.Is(err, artifact.ErrNotReproduced) {
 		return cli.Fail(cli.ExitNotDeterministic, "the violation did not recur when its run was replayed")
+	}
+	if err != nil {
+		return cli.Internal(err)
 	}
 	place := filepath.Join(x.Scenario.Name, cli.FileName(x.Implementation), "schedule")
 	return h.explain(cmd, reports.FreePlace(h.runs, place), found)

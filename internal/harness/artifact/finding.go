@@ -47,20 +47,41 @@ func ReproduceDefect(row *campaign.Row, d campaign.Defect) (Finding, error) {
 		runner.Wanted{Property: d.Property, Defect: d.Name, Signature: d.Signature}, runner.Wanted{Property: d.Property})
 }
 
-func reproduce(row *campaign.Row, catch campaign.Catch, wanted ...runner.Wanted) (f Finding, err error) {
-	f.Setup = row.Setup(catch.Seed)
-	f.Setup.Strategy, f.Setup.Trace = catch.Strategy, sim.Full
-	for range maxReruns {
-		if f.Outcome, err = runner.Finish(new(testing.T), f.Setup); err != nil {
-			return f, fmt.Errorf("it could not be run again: %w", err)
+func reproduce(row *campaign.Row, catch campaign.Catch, wanted ...runner.Wanted) (Finding, error) {
+	f := Finding{Setup: row.Setup(catch.Seed)}
+	f.Setup.Strategy = catch.Strategy
+	err := f.Repeat(maxReruns, func(outcome *runner.Outcome) (runner.Choice, bool) {
+		choice, shows := outcome.Find(wanted...)
+		f.Nondeterministic = f.Nondeterministic || !shows || outcome.Hash != catch.Hash
+		return choice, shows
+	})
+	return f, rerunError(err)
+}
+
+// Repeat runs the finding's Setup with a full trace, until choose finds what it looks for in the outcome. It returns
+// ErrNotReproduced if that has not happened after so many attempts.
+func (f *Finding) Repeat(attempts int, choose func(*runner.Outcome) (runner.Choice, bool)) (err error) {
+	f.Setup.Trace = sim.Full
+	for range attempts {
+		f.Outcome, err = runner.Finish(new(testing.T), f.Setup)
+		if err != nil {
+			return err
 		}
-		shows := false
-		f.Choice, shows = f.Outcome.Find(wanted...)
-		if f.Nondeterministic = f.Nondeterministic || !shows || f.Outcome.Hash != catch.Hash; shows {
-			return f, nil
+		var shows bool
+		f.Choice, shows = choose(f.Outcome)
+		if shows {
+			return nil
 		}
 	}
-	return f, ErrNotReproduced
+	return ErrNotReproduced
+}
+
+// rerunError words an error of Repeat for a sentence about a seed.
+func rerunError(err error) error {
+	if err == nil || errors.Is(err, ErrNotReproduced) {
+		return err
+	}
+	return fmt.Errorf("it could not be run again: %w", err)
 }
 
 // Run is the finding as it was found.

@@ -2,9 +2,7 @@ package artifact
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/reports"
@@ -12,21 +10,16 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
-	"github.com/picklock-dev/picklock/sim"
 )
 
 // reproduceWarning runs the seed of a warning that has an incident.
-func reproduceWarning(row *campaign.Row, seed uint64, name scenarios.Warning) (f Finding, err error) {
-	f.Setup, f.Warning = row.Setup(seed), name
-	f.Setup.Trace = sim.Full
-	if f.Outcome, err = runner.Finish(new(testing.T), f.Setup); err != nil {
-		return f, fmt.Errorf("it could not be run again: %w", err)
-	}
-	incident, shows := f.Outcome.Incidents[name]
-	if f.Choice = (runner.Choice{Property: propertyOf(incident), Violation: incident}); !shows {
-		return f, ErrNotReproduced
-	}
-	return f, nil
+func reproduceWarning(row *campaign.Row, seed uint64, name scenarios.Warning) (Finding, error) {
+	f := Finding{Setup: row.Setup(seed), Warning: name}
+	err := f.Repeat(1, func(outcome *runner.Outcome) (runner.Choice, bool) {
+		incident, shows := outcome.Incidents[name]
+		return runner.Choice{Property: propertyOf(incident), Violation: incident}, shows
+	})
+	return f, rerunError(err)
 }
 
 // propertyOf is the property that an incident would violate if it were no warning.
