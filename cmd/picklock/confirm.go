@@ -17,7 +17,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
@@ -96,7 +95,7 @@ func (c *confirmCommand) run(cmd *cobra.Command, name string) error {
 		shown = append(shown, artifact.Story(played.Outcome, played.Choice))
 	}
 	if setup.Scenario.AsDeployed || setup.Scenario.BlackBox && file.Holds { // a run of compare needs no violation
-		shown = append(shown, compare.Unreported(setup, played.Outcome)...)
+		shown = append(shown, artifact.Unreported(setup, played.Outcome)...)
 	}
 	if shown == nil {
 		return fmt.Errorf("%s: the violation no longer occurs: there is nothing to confirm", name)

@@ -14,7 +14,6 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
@@ -314,7 +313,7 @@ func (h *huntCommand) explain(cmd *cobra.Command, place string, found artifact.F
 
 // writeCounterexample prints a saved run's counterexample and where its files are.
 func writeCounterexample(in *source.LockSource, out io.Writer, run reports.Run, folder string) {
-	s := compare.WithVerdicts(*run.Story, run.Timeline.History, false)
+	s := artifact.WithVerdicts(*run.Story, run.Timeline.History, false)
 	fmt.Fprintf(out, "\n%s\n", s.Wrapped(save.TerminalWidth(out)))
 	cli.WriteLine(out, "written to ", folder)
 	cli.WriteLine(out, "report: ", filepath.Join(folder, cli.ReportFile))

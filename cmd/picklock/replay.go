@@ -13,7 +13,6 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/disk"
@@ -125,7 +124,7 @@ func (r *replayCommand) keep(out io.Writer, setup runner.Setup, outcome *runner.
 	}
 	run := save.RunOf(setup, outcome, "")
 	if setup.Scenario.AsDeployed {
-		compare.AsInTable(&run, setup, outcome)
+		artifact.AsInTable(&run, setup, outcome)
 	}
 	if err := save.WriteRun(r.out, run); err != nil {
 		return cli.Internal(err)
@@ -173,15 +172,15 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 	if played.Shows {
 		explain := artifact.Story
 		if setup.Scenario.AsDeployed {
-			explain = compare.Story
+			explain = artifact.TableStory
 		}
 		s := explain(played.Outcome, played.Choice)
-		s = compare.WithVerdicts(s, played.Outcome.Timeline.History, setup.Scenario.AsDeployed)
+		s = artifact.WithVerdicts(s, played.Outcome.Timeline.History, setup.Scenario.AsDeployed)
 		fmt.Fprintf(out, "%s\n", s.Wrapped(save.TerminalWidth(out)))
 	}
 	ofTable := setup.Scenario.AsDeployed
 	if setup.Scenario.BlackBox { // as the runs of compare are
-		for _, s := range compare.Unreported(setup, played.Outcome) {
+		for _, s := range artifact.Unreported(setup, played.Outcome) {
 			ofTable = true
 			fmt.Fprintf(out, "%s\n", s.Wrapped(save.TerminalWidth(out)))
 		}
@@ -209,7 +208,7 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 		return err
 	}
 	if ofTable {
-		results := strings.Join(compare.Results(setup, played.Outcome), "; ")
+		results := strings.Join(artifact.TableResults(setup, played.Outcome), "; ")
 		cli.WriteLine(out, "result with nothing excused: ", cmp.Or(results, "ok"))
 	}
 	switch {

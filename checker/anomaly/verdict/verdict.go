@@ -52,7 +52,7 @@ func linearizability(h *history.Header, report *anomaly.Report, exclusion checke
 		illegal.By = v.By
 		return illegal
 	case found.Checked:
-		v.Result, v.Why = checker.Holds, "one lock whose holds can expire can have given these grants"
+		v.Result, v.Why = checker.Holds, whyLinearizable
 	default:
 		v.Result, v.Why = checker.Unknown, string(found.Obstacle)
 		v.GaveUp = found.Obstacle == anomaly.TooLarge

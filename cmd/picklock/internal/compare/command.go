@@ -1,5 +1,5 @@
 // Package compare is the command that gives every lock the same workload and the same faults, and makes one table of
-// what happened. Package anomaly has the check behind its cells.
+// what happened. Package table fills it. This one has the flags, the counterexamples, the text and the files.
 package compare
 
 import (
@@ -16,9 +16,10 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/outdir"
+	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/harness/guest"
+	"github.com/picklock-dev/picklock/scenarios/table"
 )
-
-const defaultSeeds = 10
 
 const helpBeforeLegend = `Compare gives each lock the same faults, at every moment of an acquire, a hold
 and a release. It then searches the good cells with drawn cases. Porcupine
@@ -45,9 +46,9 @@ func help() string {
 	var text strings.Builder
 	text.WriteString(helpBeforeLegend)
 	for _, r := range fullLegend {
-		if r.kind != "" || r == resultNoWorse || slices.Contains(goodResults, r) {
-			head := fmt.Sprintf("  %-13s  ", r.name)
-			terminal{out: &text}.wrap(head, strings.Repeat(" ", len(head)), strings.Fields(r.meaning))
+		if r.Kind != "" || r == table.NoWorse || slices.Contains(table.GoodResults, r) {
+			head := fmt.Sprintf("  %-13s  ", r.Name)
+			terminal{out: &text}.wrap(head, strings.Repeat(" ", len(head)), strings.Fields(r.Meaning))
 		}
 	}
 	return text.String() + helpAfterLegend
@@ -75,12 +76,12 @@ func New(in *source.LockSource) *cobra.Command {
 		RunE: c.run,
 	}
 	c.flags.Register(cmd,
-		fmt.Sprintf("`seeds` of the enumerated and the drawn cases (default 1-%d)", defaultSeeds),
-		"`locks` to compare, with commas, or the families "+strings.Join(familyNames(), ", ")+
+		fmt.Sprintf("`seeds` of the enumerated and the drawn cases (default 1-%d)", table.DefaultSeeds),
+		"`locks` to compare, with commas, or the families "+strings.Join(table.FamilyNames(), ", ")+
 			" (default all built-in ones, or those of --in and the Locker of their server)",
 		"output `directory` (default "+cli.OutputFolder+"/compare)")
 	cmd.Flags().Lookup("transport").Hidden = true
-	cli.Parse(cmd, &c.lease, "lease", "`lease` of every lock (default 10s, or that of the lock of --in)", parseLease)
+	cli.Parse(cmd, &c.lease, "lease", "`lease` of every lock (default 10s, or that of the lock of --in)", table.ParseLease)
 	cmd.Flags().BoolVar(&c.plots, "plots", true, "also measure and plot contention and overload")
 	return cmd
 }
@@ -93,8 +94,8 @@ func (c *command) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	c.addsLockers = c.flags.In.Pkg != nil && len(c.flags.Locks) == 0
-	c.flags.Locks = expandFamilies(c.flags.Locks)
-	if err := c.flags.Read(cmd, defaultSeeds); err != nil {
+	c.flags.Locks = table.ExpandFamilies(c.flags.Locks)
+	if err := c.flags.Read(cmd, table.DefaultSeeds); err != nil {
 		return err
 	}
 	folder, err := cli.ResultFolder(cmd, filepath.Join(cli.OutputFolder, "compare"), checkFolder)
@@ -126,26 +127,46 @@ func (c *command) run(cmd *cobra.Command, args []string) error {
 	return nil
 }
 
+// plan makes the empty table.
+func (c *command) plan(cmd *cobra.Command, columns []string) (*comparison, error) {
+	in := c.flags.In
+	empty, err := table.Plan(cmd.Context(), table.Request{
+		Named: c.flags.Named, AddLockers: c.addsLockers, Columns: columns, Seeds: c.flags.Seeds, Lease: c.lease,
+		Locks: in.Locks, UsersLocks: in.Described(), Workers: c.flags.Workers, CheckOptions: in.CheckOptions,
+		Note: func(text string) { cli.WriteLine(cmd.ErrOrStderr(), "note: ", text) },
+	})
+	if err != nil {
+		return nil, err
+	}
+	t := newComparison(empty)
+	// Node's code runs on one thread. The plain build of a Go lock cannot preempt it.
+	if in.Pkg != nil && t.Rows[0].Lock.OfUser() && !guest.HasOneThread(in.Pkg.Name) {
+		words := append([]string{cli.ProgramName(), "run", "--in", in.Pkg.Name}, in.Pkg.Flags...)
+		t.preemptingCommand = visible.Shell(words...)
+	}
+	return t, nil
+}
+
 func terminalOf(cmd *cobra.Command) terminal {
 	return terminal{out: cmd.OutOrStdout(), width: save.TerminalWidth(cmd.OutOrStdout())}
 }
 
 // fill prints each row as soon as it is complete. Its flaws come from its counterexamples.
-func (c *command) fill(cmd *cobra.Command, t *table, counterexamples *outdir.Stage) error {
+func (c *command) fill(cmd *cobra.Command, t *comparison, counterexamples *outdir.Stage) error {
 	out := terminalOf(cmd)
 	out.paragraph(introduction, "")
 	progress := save.NewProgress(cmd.ErrOrStderr(), "comparing")
-	err := t.fill(cmd.Context(), listener{
-		progress: func(begun, all int) { progress.Count(begun, all, "case group") },
-		cell: func(r row, c *cell) error {
+	err := t.Fill(cmd.Context(), table.Listener{
+		Progress: func(begun, all int) { progress.Count(begun, all, "case group") },
+		Cell: func(r table.Row, c *table.Cell) error {
 			progress.End()
 			err := cmp.Or(t.explainCell(cmd, r, c, counterexamples), cmd.Context().Err())
-			if err == nil && r.lock.family == usersLocks && !r.complete() {
+			if err == nil && r.Lock.OfUser() && !r.Complete() {
 				writeCell(cmd.ErrOrStderr(), t, c)
 			}
 			return err
 		},
-		row: func(index int) error {
+		Row: func(index int) error {
 			out.writeRow(t, index)
 			return nil
 		},
@@ -158,7 +179,7 @@ func (c *command) fill(cmd *cobra.Command, t *table, counterexamples *outdir.Sta
 }
 
 // write draws the plots, and publishes the table even if they have failed. It returns the directory.
-func (c *command) write(cmd *cobra.Command, t *table, stage *outdir.Stage) (string, error) {
+func (c *command) write(cmd *cobra.Command, t *comparison, stage *outdir.Stage) (string, error) {
 	draft, err := stage.Draft()
 	if err != nil {
 		return "", cli.Internal(err)

@@ -1,7 +1,6 @@
 package compare
 
 import (
-	"cmp"
 	"fmt"
 	"path/filepath"
 
@@ -18,12 +17,13 @@ import (
 	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/scenarios/table"
 	"github.com/picklock-dev/picklock/sim"
 )
 
 // counterexample is a bad run that has been explained. Only some are saved.
 type counterexample struct {
-	result result
+	result table.Result
 	flaw   flawKey
 	line   string // of the lock, as "lock.go:45"; "" if none is to blame
 	// overlap is the second verdict on the overlap that it has or follows from; "" if there is none.
@@ -54,17 +54,17 @@ const (
 type reproduction struct {
 	counterexample
 
-	witness     witness
+	witness     table.Witness
 	setup       runner.Setup
-	traced      *tracedRun
-	explanation explanation
+	traced      *artifact.Unexcused
+	explanation artifact.Explanation
 }
 
-func (t *table) tracedSetup(c *cell, w witness) runner.Setup {
+func (t *comparison) tracedSetup(c *table.Cell, w table.Witness) runner.Setup {
 	s := *w.Scenario
-	s.Name, s.About = c.fault, fmt.Sprintf("The case %s.", w.fullName())
+	s.Name, s.About = c.Fault, fmt.Sprintf("The case %s.", w.FullName())
 	s.AsFile()
-	setup := t.setup(c.lock, &s, w.seed)
+	setup := t.Setup(c.Lock, &s, w.Seed)
 	setup.Trace = sim.Full
 	if !w.Overslept { // or a waiter might do so after the workload, and the counterexample would say that it was late
 		setup.Oversleep = runner.Oversleep{}
@@ -72,58 +72,59 @@ func (t *table) tracedSetup(c *cell, w witness) runner.Setup {
 	return setup
 }
 
+func explainResult(traced *artifact.Unexcused, r table.Result) (x artifact.Explanation, found bool) {
+	if r == table.Failed {
+		return traced.ExplainFailure()
+	}
+	return traced.ExplainAnomaly(r.Kind)
+}
+
 // reproductionOf returns nil if the run does not have the result of its witness.
-func reproductionOf(setup runner.Setup, traced *tracedRun, r result, w witness) *reproduction {
-	x, found := traced.explainResult(r)
-	if !found || r == resultOverlap && w.NotLinearizable && traced.Violation == nil {
+func reproductionOf(setup runner.Setup, traced *artifact.Unexcused, r table.Result, w table.Witness) *reproduction {
+	x, found := explainResult(traced, r)
+	if !found || r == table.Overlap && w.NotLinearizable && traced.Violation == nil {
 		return nil
 	}
 	// A caller that gives up is part of the workload.
 	isFault := func(i impact.Impact) bool { return i.Effect != impact.Cancels }
-	resent, _ := traced.data.Resent(x.cause)
+	resent, _ := traced.Data.Resent(x.Cause)
 	c := counterexample{
-		result: r, flaw: flawKey{Flaw: x.cause.Flaw}, overlap: x.overlap, name: w.fullName(), seed: w.seed,
-		faultless: !impact.In(traced.outcome.Timeline.History).Has(isFault), resent: resent != nil,
-		late: w.Overslept && !w.punctual, workload: w.workload,
+		result: r, flaw: flawKey{Flaw: x.Cause.Flaw}, overlap: x.Overlap, name: w.FullName(), seed: w.Seed,
+		faultless: !impact.In(traced.Outcome.Timeline.History).Has(isFault), resent: resent != nil,
+		late: w.Overslept && !w.Punctual, workload: w.Workload,
 	}
-	if flaw := x.cause.Flaw; flaw != nil && flaw.Culprit == cause.LineOfLock {
-		c.line = story.Source(x.cause.Source).String()
+	if flaw := x.Cause.Flaw; flaw != nil && flaw.Culprit == cause.LineOfLock {
+		c.line = story.Source(x.Cause.Source).String()
 	}
-	if r == resultFailed && x.cause.Flaw != nil {
-		c.flaw.function = ledger.FunctionName(x.cause.Source)
+	if r == table.Failed && x.Cause.Flaw != nil {
+		c.flaw.function = ledger.FunctionName(x.Cause.Source)
 	}
-	if stale := traced.report.Find(anomaly.StaleWrite); stale != nil && r == resultOverlap {
-		behind := traced.report.OverlapBehind(*stale)
-		c.withStaleWrite = behind != nil && behind.From == x.anomaly.From
+	if stale := traced.Report.Find(anomaly.StaleWrite); stale != nil && r == table.Overlap {
+		behind := traced.Report.OverlapBehind(*stale)
+		c.withStaleWrite = behind != nil && behind.From == x.Anomaly.From
 	}
 	return &reproduction{counterexample: c, witness: w, setup: setup, traced: traced, explanation: x}
 }
 
-// save writes its files. The replay file records the checker's verdict, whichever that is.
-func (p *reproduction) save(c *cell, in *outdir.Stage) (saved counterexample, err error) {
-	x, outcome := p.explanation, p.traced.outcome
-	choice := x.reported
-	if !x.isViolation {
-		choice, _ = outcome.Find(runner.Wanted{})
-		choice.Property = cmp.Or(choice.Property, checker.MutualExclusion)
-	}
-	run := artifact.Of(p.setup, outcome, choice)
+// save writes its files.
+func (p *reproduction) save(c *table.Cell, in *outdir.Stage) (saved counterexample, err error) {
+	x := p.explanation
+	run := p.traced.Run(p.setup, x, p.timingNotes()...)
 	saved = p.counterexample
 	saved.summary = firstLine(p.witness.Failure)
-	if x.shown.Property != "" { // a command that is not simulated has no story
-		p.traced.addStory(&run, p.result, x, p.timingNotes()...)
+	if x.HasStory() {
 		saved.summary = run.Story.Headline
 	}
-	if p.result == resultOverlap && x.cause.Flaw == cause.GetSetRace {
+	if p.result == table.Overlap && x.Cause.Flaw == cause.GetSetRace {
 		saved.race, err = sequenceDiagram(&run)
 		if err != nil {
 			return saved, cli.Internal(err)
 		}
 	}
-	if p.result == resultOverlap {
-		saved.verdicts = p.traced.sentences()
+	if p.result == table.Overlap {
+		saved.verdicts = p.traced.Sentences()
 	}
-	saved.place = filepath.Join(runsFolder, c.fault, cli.FileName(c.lock.String()), p.result.key)
+	saved.place = filepath.Join(runsFolder, c.Fault, cli.FileName(c.Lock.String()), p.result.Key)
 	saved.staged, err = in.Draft()
 	if err == nil {
 		err = reports.Draft(saved.staged, run)
@@ -150,14 +151,4 @@ func (p *reproduction) timingNotes() []story.Section {
 		return []story.Section{{Title: "on time", Lines: []string{alsoOnTime}}}
 	}
 	return nil
-}
-
-// addStory gives the files of a run the table's story, result and verdicts.
-func (r *tracedRun) addStory(run *reports.Run, shown result, x explanation, notes ...story.Section) {
-	run.Story, run.Result = new(r.story(x)), r.phrase(shown)
-	run.Story.Sections = append(run.Story.Sections, notes...)
-	if !x.isViolation {
-		run.Defect, run.Fix = "", ""
-	}
-	r.addToRun(run)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/scenarios/table"
 )
 
 // pageDetails is what the page says of one cell on demand.
@@ -39,44 +40,44 @@ type pageOutcome struct {
 	Bad           bool
 }
 
-func (c *cell) details(id, about string) pageDetails {
-	d := pageDetails{ID: id, Lock: visible.Line(c.lock.String()), Fault: c.fault, About: about}
+func (t *comparison) details(c *table.Cell, id, about string) pageDetails {
+	d := pageDetails{ID: id, Lock: visible.Line(c.Lock.String()), Fault: c.Fault, About: about}
 	counted := 0
-	for _, tried := range c.cases() {
-		name := tried.name
-		if !tried.drawn && !tried.isControl {
-			counted += min(tried.runs, 1)
-			name = c.groups[tried.group].Name
+	for _, tried := range c.Cases() {
+		name := tried.Name
+		if !tried.Drawn && !tried.IsControl {
+			counted += min(tried.Runs, 1)
+			name = c.Groups[tried.Group].Name
 		}
 		if len(d.Groups) == 0 || d.Groups[len(d.Groups)-1].Name != name {
 			d.Groups = append(d.Groups, pageGroup{Name: name})
 		}
 		d.Groups[len(d.Groups)-1].add(tried)
 	}
-	d.Effort = fmt.Sprintf("Tested in %s of %s, and in %s.", quantity.Plural(c.runs-c.drawnRuns(), "run"),
-		quantity.Plural(counted, "enumerated case"), quantity.Plural(c.drawnRuns(), "drawn case"))
-	if c.survived() {
+	d.Effort = fmt.Sprintf("Tested in %s of %s, and in %s.", quantity.Plural(c.Runs-c.DrawnRuns(), "run"),
+		quantity.Plural(counted, "enumerated case"), quantity.Plural(c.DrawnRuns(), "drawn case"))
+	if c.Survived() {
 		d.Cost = fmt.Sprintf("Healthy clients waited for the unused lock for up to %s s. A holder lost its hold in %s, "+
-			"and the token check stopped a write in %s.", c.idleSeconds(), quantity.Plural(c.cutShort, "run"),
-			quantity.Plural(c.fenced, "run"))
+			"and the token check stopped a write in %s.", idleSeconds(c), quantity.Plural(c.CutShort, "run"),
+			quantity.Plural(c.Fenced, "run"))
 	}
-	for _, r := range c.results() {
-		if c.bad[r] > 0 {
-			d.Findings = append(d.Findings, c.finding(r))
+	for _, r := range c.Results() {
+		if c.Bad[r] > 0 {
+			d.Findings = append(d.Findings, t.finding(c, r))
 		}
 	}
 	return d
 }
 
-func (c *cell) finding(r result) pageFinding {
-	f := pageFinding{Label: c.shown(r).label(""), Count: "in " + quantity.Plural(c.bad[r], "run")}
-	if r == resultOverlap {
-		f.Count += ", for up to " + quantity.Length(c.longestOverlap) + " with a lease of " + quantity.Length(c.lease)
-		if c.notLinearizable > 0 {
-			f.Count += "; not linearizable in " + quantity.Plural(c.notLinearizable, "run")
+func (t *comparison) finding(c *table.Cell, r table.Result) pageFinding {
+	f := pageFinding{Label: pageLabelOf(c.Shown(r), ""), Count: "in " + quantity.Plural(c.Bad[r], "run")}
+	if r == table.Overlap {
+		f.Count += ", for up to " + quantity.Length(c.LongestOverlap) + " with a lease of " + quantity.Length(c.Lease)
+		if c.NotLinearizable > 0 {
+			f.Count += "; not linearizable in " + quantity.Plural(c.NotLinearizable, "run")
 		}
 	}
-	saved := c.saved[r]
+	saved := t.findingsOf(c).saved[r]
 	if saved.place == "" {
 		return f
 	}
@@ -84,7 +85,7 @@ func (c *cell) finding(r result) pageFinding {
 	if saved.late {
 		f.Headline += " " + onlyLate
 	}
-	if r == resultOverlap {
+	if r == table.Overlap {
 		f.Verdicts, f.Visualization = saved.verdicts, saved.link(visualizationFile)
 	}
 	return f
@@ -95,33 +96,33 @@ func (c counterexample) link(file string) string {
 	return address.String()
 }
 
-func (g *pageGroup) add(c *triedCase) {
-	o := pageOutcome{Text: c.outcome(), Bad: c.bad != nil}
+func (g *pageGroup) add(c *table.TriedCase) {
+	o := pageOutcome{Text: outcomeOf(c), Bad: c.Bad != nil}
 	i := slices.IndexFunc(g.Outcomes, func(other pageOutcome) bool { return other.Text == o.Text })
 	if i < 0 {
 		i, g.Outcomes = len(g.Outcomes), append(g.Outcomes, o)
 	}
-	name := c.moment.String()
-	if c.drawn {
-		name = quantity.Plural(c.runs, "case")
+	name := c.Moment.String()
+	if c.Drawn {
+		name = quantity.Plural(c.Runs, "case")
 	}
-	if c.longestOverlap > 0 {
-		name += " (" + quantity.Length(c.longestOverlap) + ")"
+	if c.LongestOverlap > 0 {
+		name += " (" + quantity.Length(c.LongestOverlap) + ")"
 	}
 	g.Outcomes[i].Moments = strings.TrimLeft(g.Outcomes[i].Moments+", "+name, ", ")
 }
 
-func (c *triedCase) outcome() string {
+func outcomeOf(c *table.TriedCase) string {
 	var parts []string
-	if c.runs > 0 || c.bad != nil || c.leftOut == 0 {
+	if c.Runs > 0 || c.Bad != nil || c.LeftOut == 0 {
 		var words []string
-		for _, r := range c.results() {
-			words = append(words, c.shown(r).name)
+		for _, r := range c.Results() {
+			words = append(words, c.Shown(r).Name)
 		}
 		parts = append(parts, quantity.List(words))
 	}
-	if c.leftOut > 0 {
-		parts = append(parts, "left out "+quantity.Plural(c.leftOut, "time")+", since it is bad without the fault too")
+	if c.LeftOut > 0 {
+		parts = append(parts, "left out "+quantity.Plural(c.LeftOut, "time")+", since it is bad without the fault too")
 	}
 	return strings.Join(parts, "; ")
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/scenarios/table"
 )
 
 const downtimeName = "downtime"
@@ -18,45 +19,42 @@ const downtimeNote = `The longest time, in seconds, for which a fault kept healt
 	`"stuck": `
 
 // downtime is the figure of what each cell costs.
-func (t *table) downtime() *chart.Matrix {
-	m := t.matrixOf((*cell).downtimeLabels)
-	m.Note = downtimeNote + resultStuck.meaning + ". " + t.leaseSentence()
+func (t *comparison) downtime() *chart.Matrix {
+	m := t.matrixOf(downtimeLabels)
+	m.Note = downtimeNote + table.Stuck.Meaning + ". " + t.leaseSentence()
 	m.Data = [][]string{{"lock", "fault", "longest_idle_seconds", "cut_short", "stuck", "lease_seconds"}}
-	for _, c := range t.applicable() {
+	for _, c := range t.Applicable() {
 		m.Data = append(m.Data, []string{
-			c.lock.String(), c.fault, seconds(c.longestIdle), strconv.Itoa(c.cutShort), strconv.Itoa(c.bad[resultStuck]),
-			seconds(c.lease),
+			c.Lock.String(), c.Fault, seconds(c.LongestIdle), strconv.Itoa(c.CutShort), strconv.Itoa(c.Bad[table.Stuck]),
+			seconds(c.Lease),
 		})
 	}
 	return m
 }
 
-func (c *cell) downtimeLabels() []chart.MatrixLabel {
-	if c == nil || c.runs == 0 {
-		return c.labels()
+func downtimeLabels(c *table.Cell) []chart.MatrixLabel {
+	if c == nil || c.Runs == 0 {
+		return resultLabels(c)
 	}
-	idle := chart.MatrixLabel{Text: c.idleSeconds(), Fill: shade(c.longestIdle, c.lease)}
-	if c.bad[resultStuck] > 0 {
-		idle = chart.MatrixLabel{Text: resultStuck.name, Fill: fills[resultStuck]}
+	idle := chart.MatrixLabel{Text: idleSeconds(c), Fill: shade(c.LongestIdle, c.Lease)}
+	if c.Bad[table.Stuck] > 0 {
+		idle = chart.MatrixLabel{Text: table.Stuck.Name, Fill: fills[table.Stuck]}
 	}
 	switch {
-	case c.bad[resultOverlap]+c.bad[resultStale] > 0: // so that a lock does not look good for being broken
-		return []chart.MatrixLabel{idle, {Text: "unsafe", Fill: fills[resultOverlap]}}
-	case c.cutShort > 0:
+	case c.Bad[table.Overlap]+c.Bad[table.Stale] > 0: // so that a lock does not look good for being broken
+		return []chart.MatrixLabel{idle, {Text: "unsafe", Fill: fills[table.Overlap]}}
+	case c.CutShort > 0:
 		return []chart.MatrixLabel{idle, {Text: "cut", Fill: idle.Fill}}
 	}
 	return []chart.MatrixLabel{idle}
 }
 
-// idleResolution is into how many parts of a lease the figure resolves a wait.
-const idleResolution = 100
-
-func (c *cell) idleSeconds() string {
+func idleSeconds(c *table.Cell) string {
 	digits, unit := 1, 100*time.Millisecond
-	for unit > c.lease/idleResolution && unit > time.Millisecond {
+	for unit > c.Lease/table.IdleResolution && unit > time.Millisecond {
 		digits, unit = digits+1, unit/10
 	}
-	return quantity.Decimal(c.longestIdle.Round(unit), digits)
+	return quantity.Decimal(c.LongestIdle.Round(unit), digits)
 }
 
 // shade is darkest from two leases on.

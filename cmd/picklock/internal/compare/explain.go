@@ -12,7 +12,9 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/outdir"
 	"github.com/picklock-dev/picklock/internal/base/panics"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/scenarios/table"
 	"github.com/picklock-dev/picklock/scenarios/table/trial"
 )
 
@@ -28,29 +30,34 @@ var (
 // with each further symptom, it saves only those that show a flaw better than the row's counterexamples so far.
 type explainer struct {
 	cmd     *cobra.Command
-	table   *table
-	row     row
-	cell    *cell
+	table   *comparison
+	row     table.Row
+	cell    *table.Cell
+	found   *findings
 	staging *outdir.Stage
 	// traced has the runs that have been made, since one often has several results.
-	traced map[*trial.Result]*tracedRun
+	traced map[*trial.Result]*artifact.Unexcused
 }
 
 // explainCell needs the cells of a row in their order. It can be called again once a cell has got further runs.
-func (t *table) explainCell(cmd *cobra.Command, r row, c *cell, in *outdir.Stage) error {
-	if c.bad == nil && c.sampledControls == 0 {
+func (t *comparison) explainCell(cmd *cobra.Command, r table.Row, c *table.Cell, in *outdir.Stage) error {
+	if c.Bad == nil && len(c.Samples) == 0 {
 		return nil
 	}
 	processors := runtime.GOMAXPROCS(1) // a simulation is fastest on one
 	defer runtime.GOMAXPROCS(processors)
-	e := &explainer{cmd: cmd, table: t, row: r, cell: c, staging: in, traced: map[*trial.Result]*tracedRun{}}
-	for _, bad := range badResults {
+	e := &explainer{
+		cmd: cmd, table: t, row: r, cell: c, found: t.findingsOf(c), staging: in,
+		traced: map[*trial.Result]*artifact.Unexcused{},
+	}
+	for _, bad := range table.BadResults {
 		if err := e.despitePanic(bad, func() error { return e.saveSimplest(bad) }); err != nil {
 			return err
 		}
 	}
-	for _, s := range c.unexplainedSymptoms() {
-		if err := e.despitePanic(s.result, func() error { return e.explainSymptom(s) }); err != nil {
+	isExplained := func(s table.Symptom) bool { return e.found.explained[s] }
+	for _, s := range slices.DeleteFunc(c.Symptoms(), isExplained) {
+		if err := e.despitePanic(s.Result, func() error { return e.explainSymptom(s) }); err != nil {
 			return err
 		}
 	}
@@ -58,45 +65,45 @@ func (t *table) explainCell(cmd *cobra.Command, r row, c *cell, in *outdir.Stage
 }
 
 // despitePanic turns a panic into a note, since the table does not depend on a counterexample.
-func (e *explainer) despitePanic(r result, explain func() error) (err error) {
+func (e *explainer) despitePanic(r table.Result, explain func() error) (err error) {
 	panicked := panics.Catch(func() { err = explain() })
 	if panicked != nil {
 		cli.WriteLine(e.cmd.ErrOrStderr(), "note: ", fmt.Sprintf("%s lacks a counterexample for %q under %s: %v",
-			e.cell.lock, r.name, e.cell.fault, panicked))
+			e.cell.Lock, r.Name, e.cell.Fault, panicked))
 	}
 	return err
 }
 
-func (e *explainer) saveSimplest(r result) error {
+func (e *explainer) saveSimplest(r table.Result) error {
 	c := e.cell
-	former, wasSaved := c.saved[r]
-	if c.bad[r] == 0 || wasSaved && former.name == c.witnesses[r][0].fullName() && former.seed == c.witnesses[r][0].seed {
+	former, wasSaved := e.found.saved[r]
+	if c.Bad[r] == 0 || wasSaved && former.name == c.Witnesses[r][0].FullName() && former.seed == c.Witnesses[r][0].Seed {
 		return nil
 	}
 	p, err := e.reproduceAny(r)
 	if err != nil {
-		c.explained[symptomOf(r, c.witnesses[r][0].Result)] = true
-		return e.noteMissing(r, c.witnesses[r][0], err)
+		e.found.explained[table.SymptomOf(r, c.Witnesses[r][0].Result)] = true
+		return e.noteMissing(r, c.Witnesses[r][0], err)
 	}
 	if wasSaved {
-		c.further = append(c.further, former)
+		e.found.further = append(e.found.further, former)
 	}
-	c.explained[symptomOf(r, p.witness.Result)] = true
-	c.saved[r], err = p.save(c, e.staging)
+	e.found.explained[table.SymptomOf(r, p.witness.Result)] = true
+	e.found.saved[r], err = p.save(c, e.staging)
 	return err
 }
 
 // noteMissing returns an error only for an interrupt.
-func (e *explainer) noteMissing(r result, w witness, why error) error {
+func (e *explainer) noteMissing(r table.Result, w table.Witness, why error) error {
 	if e.cmd.Context().Err() == nil {
 		cli.WriteLine(e.cmd.ErrOrStderr(), "note: ", fmt.Sprintf("%s has no counterexample for %q in seed %d of %s: %v",
-			e.cell.lock, r.name, w.seed, w.fullName(), why))
+			e.cell.Lock, r.Name, w.Seed, w.FullName(), why))
 	}
 	return e.cmd.Context().Err()
 }
 
-func (e *explainer) reproduceAny(r result) (p *reproduction, err error) {
-	witnesses := e.cell.witnesses[r]
+func (e *explainer) reproduceAny(r table.Result) (p *reproduction, err error) {
+	witnesses := e.cell.Witnesses[r]
 	for i := range mostReruns {
 		p, err = e.reproduce(r, witnesses[i%len(witnesses)])
 		if !errors.Is(err, errNotRepeated) && !errors.Is(err, errNoHistory) {
@@ -106,7 +113,7 @@ func (e *explainer) reproduceAny(r result) (p *reproduction, err error) {
 	return p, err
 }
 
-func (e *explainer) reproduce(r result, w witness) (*reproduction, error) {
+func (e *explainer) reproduce(r table.Result, w table.Witness) (*reproduction, error) {
 	if w.Events == 0 { // it has ended its worker, and might end this process too
 		return nil, errNoHistory
 	}
@@ -116,7 +123,7 @@ func (e *explainer) reproduce(r result, w witness) (*reproduction, error) {
 		if err != nil {
 			return nil, err
 		}
-		e.traced[w.Result] = newTracedRun(outcome, trial.Check(&setup, outcome))
+		e.traced[w.Result] = artifact.NewUnexcused(outcome, trial.Check(&setup, outcome))
 	}
 	p := reproductionOf(setup, e.traced[w.Result], r, w)
 	if p == nil {
@@ -132,41 +139,41 @@ func (e *explainer) run(setup runner.Setup) (*runner.Outcome, error) {
 	})
 }
 
-func (e *explainer) explainSymptom(s symptom) error {
-	c, w := e.cell, e.cell.samples[s]
-	c.explained[s] = true
-	p, err := e.reproduce(s.result, w)
+func (e *explainer) explainSymptom(s table.Symptom) error {
+	c, w := e.cell, e.cell.Samples[s]
+	e.found.explained[s] = true
+	p, err := e.reproduce(s.Result, w)
 	delete(e.traced, w.Result)
 	if err != nil {
-		return e.noteMissing(s.result, w, err)
+		return e.noteMissing(s.Result, w, err)
 	}
 	onTime := p.counterexample
 	onTime.late = false
-	if p.late && e.row.lacks(onTime) {
+	if p.late && e.rowLacks(onTime) {
 		p = e.repeatOnTime(p)
 	}
 	explained := p.counterexample
-	if e.row.lacks(explained) {
+	if e.rowLacks(explained) {
 		explained, err = p.save(c, e.staging)
 	}
-	c.further = append(c.further, explained)
+	e.found.further = append(e.found.further, explained)
 	return err
 }
 
 // repeatOnTime returns its argument unchanged if punctual waiters do not show the same.
 func (e *explainer) repeatOnTime(late *reproduction) *reproduction {
 	w, r := late.witness, late.result
-	setup := e.table.setup(e.cell.lock, w.Scenario, w.seed)
+	setup := e.table.Setup(e.cell.Lock, w.Scenario, w.Seed)
 	setup.Oversleep, setup.Unchecked = runner.Oversleep{}, true
 	outcome, err := e.run(setup)
 	if err != nil {
 		return late
 	}
-	w.Result, w.punctual = trial.Read(&setup, outcome, w.Stage), true
-	if w.Steps > mostTracedSteps {
+	w.Result, w.Punctual = trial.Read(&setup, outcome, w.Stage), true
+	if w.Steps > table.MostTracedSteps {
 		// A control stands for a whole column, and like the simplest run of a cell it only has to keep its result.
-		isAlike := w.workload != "" || symptomOf(r, w.Result) == symptomOf(r, late.witness.Result)
-		late.late = !isAlike || !slices.Contains(badResultsOf(w.Result), r)
+		isAlike := w.Workload != "" || table.SymptomOf(r, w.Result) == table.SymptomOf(r, late.witness.Result)
+		late.late = !isAlike || !slices.Contains(table.BadResultsOf(w.Result), r)
 		return late
 	}
 	punctual, err := e.reproduce(r, w)
@@ -176,10 +183,10 @@ func (e *explainer) repeatOnTime(late *reproduction) *reproduction {
 	return punctual
 }
 
-// lacks reports whether the row has saved no counterexample of a flaw that needs as little as this one.
-func (r row) lacks(c counterexample) bool {
-	for _, cell := range r.applicable() {
-		for _, old := range cell.counterexamples() {
+// rowLacks reports whether the row has saved no counterexample of a flaw that needs as little as this one.
+func (e *explainer) rowLacks(c counterexample) bool {
+	for _, cell := range e.row.Applicable() {
+		for _, old := range e.table.counterexamples(cell) {
 			needsMore := c.faultless && !old.faultless || old.resent && !c.resent || old.late && !c.late
 			if old.place != "" && old.flaw == c.flaw && !needsMore {
 				return false

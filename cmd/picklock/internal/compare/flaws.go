@@ -8,8 +8,10 @@ import (
 	"unicode/utf8"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/anomaly/verdict"
 	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/scenarios/table"
 )
 
 // flaw is a bug that some of a lock's counterexamples share. A lock can have more flaws than they show.
@@ -36,7 +38,7 @@ func (f *flaw) ofServer() bool { return f.Culprit == cause.Server }
 type sighting struct {
 	fault string
 	// results are what it led to, the worst first.
-	results []result
+	results []table.Result
 	// shown is the counterexample that stands for it.
 	shown counterexample
 }
@@ -48,21 +50,21 @@ var (
 )
 
 // ownFlaws are those that the lock of a row is to blame for.
-func (t *table) ownFlaws(r row) []*flaw {
+func (t *comparison) ownFlaws(r table.Row) []*flaw {
 	return slices.DeleteFunc(t.flaws(r), (*flaw).ofServer)
 }
 
 // flaws groups the counterexamples of some rows. The flaws that need no fault come first, then the worst, and then
 // those that most faults showed.
-func (t *table) flaws(rows ...row) (all []*flaw) {
-	for k, col := range t.columns {
+func (t *comparison) flaws(rows ...table.Row) (all []*flaw) {
+	for k, col := range t.Columns {
 		for _, r := range rows {
-			for _, seen := range r.cells[k].flawedRuns() {
+			for _, seen := range t.flawedRuns(r.Cells[k]) {
 				i := slices.IndexFunc(all, func(f *flaw) bool { return f.flawKey == seen.flaw })
 				if i < 0 {
 					i, all = len(all), append(all, &flaw{flawKey: seen.flaw})
 				}
-				all[i].add(r.lock, cmp.Or(seen.workload, col.phrase()), seen)
+				all[i].add(r.Lock, cmp.Or(seen.workload, col.Phrase()), seen)
 			}
 		}
 	}
@@ -76,27 +78,27 @@ func (t *table) flaws(rows ...row) (all []*flaw) {
 }
 
 // flawedRuns has a flaw for each counterexample, and a stand-in for each result without one. It takes a nil cell.
-func (c *cell) flawedRuns() (all []counterexample) {
+func (t *comparison) flawedRuns(c *table.Cell) (all []counterexample) {
 	if c == nil {
 		return nil
 	}
-	for _, seen := range c.counterexamples() {
-		if seen.result != resultFailed || seen.flaw.Flaw != nil { // a command that is not simulated is no flaw
+	for _, seen := range t.counterexamples(c) {
+		if seen.result != table.Failed || seen.flaw.Flaw != nil { // a command that is not simulated is no flaw
 			seen.flaw.Flaw = cmp.Or(seen.flaw.Flaw, unnamedCause)
 			all = append(all, seen)
 		}
 	}
-	for _, r := range anomalyResults {
-		if c.bad[r] > 0 && !slices.ContainsFunc(all, func(seen counterexample) bool { return seen.result == r }) {
-			w := c.witnesses[r][0]
+	for _, r := range table.AnomalyResults {
+		if c.Bad[r] > 0 && !slices.ContainsFunc(all, func(seen counterexample) bool { return seen.result == r }) {
+			w := c.Witnesses[r][0]
 			unknown := flawKey{Flaw: noCounterexample}
-			all = append(all, counterexample{result: r, flaw: unknown, name: w.fullName(), seed: w.seed})
+			all = append(all, counterexample{result: r, flaw: unknown, name: w.FullName(), seed: w.Seed})
 		}
 	}
 	return all
 }
 
-func (f *flaw) add(l lock, fault string, seen counterexample) {
+func (f *flaw) add(l table.Lock, fault string, seen counterexample) {
 	if !slices.Contains(f.locks, l.String()) {
 		f.locks = append(f.locks, l.String())
 	}
@@ -112,13 +114,13 @@ func (f *flaw) add(l lock, fault string, seen counterexample) {
 	if seen.isClearerThan(s.shown) {
 		s.shown = seen
 	}
-	s.results = slices.DeleteFunc(slices.Clone(badResults), func(r result) bool {
+	s.results = slices.DeleteFunc(slices.Clone(table.BadResults), func(r table.Result) bool {
 		return !seen.has(r) && !slices.Contains(s.results, r)
 	})
 }
 
-func (c counterexample) has(r result) bool {
-	return r == c.result || r == resultOverlap && c.overlap != "" || r == resultStale && c.withStaleWrite
+func (c counterexample) has(r table.Result) bool {
+	return r == c.result || r == table.Overlap && c.overlap != "" || r == table.Stale && c.withStaleWrite
 }
 
 // needsNoFault is said only of a run that is saved and has punctual waiters, since a late one is as good as paused.
@@ -173,7 +175,8 @@ var secondVerdicts = []checker.Result{checker.Violated, checker.Holds, checker.U
 
 func (f *flaw) effects() (all []effect) {
 	for _, s := range f.sightings {
-		rank := slices.Index(badResults, s.results[0])*len(secondVerdicts) + slices.Index(secondVerdicts, s.shown.overlap)
+		worst := slices.Index(table.BadResults, s.results[0])
+		rank := worst*len(secondVerdicts) + slices.Index(secondVerdicts, s.shown.overlap)
 		i := slices.IndexFunc(all, func(e effect) bool { return e.rank == rank })
 		if i < 0 {
 			i, all = len(all), append(all, effect{rank: rank})
@@ -202,28 +205,23 @@ func (e effect) lead() string {
 }
 
 // worst is the result as a cell shows it.
-func (e effect) worst() result {
+func (e effect) worst() table.Result {
 	first := e.sightings[0]
-	if first.results[0] == resultOverlap && first.shown.overlap == checker.Violated {
-		return resultNotLinearizable
+	if first.results[0] == table.Overlap && first.shown.overlap == checker.Violated {
+		return table.NotLinearizable
 	}
 	return first.results[0]
-}
-
-// verdictPhrases follow the name of an overlap.
-var verdictPhrases = map[checker.Result]string{
-	checker.Violated: ", not linearizable", checker.Holds: ", but linearizable",
 }
 
 // String is, for example, "two holders, not linearizable (also stale write)".
 func (e effect) String() string {
 	first := e.sightings[0]
-	text := first.results[0].name + verdictPhrases[first.shown.overlap]
-	further := slices.DeleteFunc(slices.Clone(anomalyResults), func(r result) bool {
+	text := first.results[0].Name + verdict.Qualifier(first.shown.overlap)
+	further := slices.DeleteFunc(slices.Clone(table.AnomalyResults), func(r table.Result) bool {
 		return !slices.ContainsFunc(e.sightings, func(s sighting) bool { return slices.Contains(s.results[1:], r) })
 	})
 	if len(further) > 0 {
-		text += " (also " + quantity.List(namesOf(further)) + ")"
+		text += " (also " + quantity.List(table.NamesOf(further)) + ")"
 	}
 	return text
 }
@@ -234,23 +232,28 @@ type otherResult struct {
 	faults []string
 }
 
-// leads have the name of their result, and need no legend.
-var leads = map[result]string{
-	resultFailed:      "A run failed with",
-	resultNoWorse:     "Fails in plain contention, and is no worse with",
-	resultNotTested:   "Not tested with",
-	resultFenced:      "Needs tokens, which the data store must check, with",
-	resultGivesUp:     "A holder gives up its work with",
-	resultInterrupted: "Interrupted before",
-	resultOK:          "Ok, as far as tested, with",
+// resultsWithoutFlaw are those that a row lists by their columns, the worst first.
+var resultsWithoutFlaw = []table.Result{
+	table.Failed, table.NoWorse, table.NotTested, table.Fenced, table.GivesUp, table.OK, table.Interrupted,
 }
 
-func (t *table) otherResults(r row) (all []otherResult) {
+// leads have the name of their result, and need no legend.
+var leads = map[table.Result]string{
+	table.Failed:      "A run failed with",
+	table.NoWorse:     "Fails in plain contention, and is no worse with",
+	table.NotTested:   "Not tested with",
+	table.Fenced:      "Needs tokens, which the data store must check, with",
+	table.GivesUp:     "A holder gives up its work with",
+	table.Interrupted: "Interrupted before",
+	table.OK:          "Ok, as far as tested, with",
+}
+
+func (t *comparison) otherResults(r table.Row) (all []otherResult) {
 	for _, result := range resultsWithoutFlaw {
 		o := otherResult{lead: leads[result]}
-		for k, c := range r.cells {
-			if slices.Contains(c.results(), result) {
-				o.faults = append(o.faults, t.columns[k].phrase())
+		for k, c := range r.Cells {
+			if slices.Contains(c.Results(), result) {
+				o.faults = append(o.faults, t.Columns[k].Phrase())
 			}
 		}
 		if o.faults != nil {
@@ -258,4 +261,12 @@ func (t *table) otherResults(r row) (all []otherResult) {
 		}
 	}
 	return all
+}
+
+// ahead is the result of a comparison whose first or second item comes first.
+func ahead(first bool) int {
+	if first {
+		return -1
+	}
+	return 1
 }

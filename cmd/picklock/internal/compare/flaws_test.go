@@ -13,6 +13,8 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/outdir"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/verify"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
+	"github.com/picklock-dev/picklock/scenarios/table"
 	"github.com/picklock-dev/picklock/scenarios/table/trial"
 )
 
@@ -27,17 +29,17 @@ func quietCommand(ctx context.Context) *cobra.Command {
 // flawsOf makes one row with its counterexamples, and requires one for each flaw.
 func flawsOf(t *testing.T, lock string, seeds int, columns ...string) (own []*cause.Flaw, faultless int) {
 	t.Helper()
-	table := planned(t, seeds, []string{lock}, columns...)
-	if err := new(command).fill(quietCommand(t.Context()), table, &outdir.Stage{Dir: t.TempDir()}); err != nil {
+	made := planned(t, seeds, []string{lock}, columns...)
+	if err := new(command).fill(quietCommand(t.Context()), made, &outdir.Stage{Dir: t.TempDir()}); err != nil {
 		t.Fatal(err)
 	}
-	for _, f := range table.flaws(table.rows[0]) {
+	for _, f := range made.flaws(made.Rows[0]) {
 		isSaved := slices.ContainsFunc(f.sightings, func(s sighting) bool { return s.shown.place != "" })
 		if !isSaved || f.Flaw == unnamedCause {
 			t.Errorf("%s: %q lacks a name or a counterexample", lock, f.Headline)
 		}
 	}
-	for _, f := range table.ownFlaws(table.rows[0]) {
+	for _, f := range made.ownFlaws(made.Rows[0]) {
 		own = append(own, f.Flaw)
 		if f.needsNoFault() {
 			faultless++
@@ -86,12 +88,12 @@ func TestFlawsOfBuiltInLocks(t *testing.T) {
 	same := func(a, b []*cause.Flaw) bool {
 		return len(a) == len(b) && !slices.ContainsFunc(a, func(f *cause.Flaw) bool { return !slices.Contains(b, f) })
 	}
-	for _, r := range builtInRows {
-		lock := r.lock().String()
+	recipes := table.ExpandFamilies([]string{"recipes"})
+	for _, lock := range table.ExpandFamilies(table.FamilyNames()) {
 		t.Run(strings.ReplaceAll(lock, "/", "-"), func(t *testing.T) {
-			got, faultless := flawsOf(t, lock, defaultSeeds)
+			got, faultless := flawsOf(t, lock, table.DefaultSeeds)
 			want := known[lock]
-			if r.family != plainRecipes && (!same(got[:faultless], want[0]) || !same(got[faultless:], want[1])) {
+			if !slices.Contains(recipes, lock) && (!same(got[:faultless], want[0]) || !same(got[faultless:], want[1])) {
 				t.Errorf("%v, of which %d need no fault", got, faultless)
 			}
 		})
@@ -99,21 +101,21 @@ func TestFlawsOfBuiltInLocks(t *testing.T) {
 }
 
 // reproduced explains one result of a single case.
-func reproduced(t *testing.T, lock, name string, r result) *reproduction {
+func reproduced(t *testing.T, lock, name string, r table.Result) *reproduction {
 	t.Helper()
-	table := planned(t, 1, []string{lock}, name)
-	c := table.rows[0].cells[0]
-	all, err := c.groups[0].Cases(nil)
+	made := planned(t, 1, []string{lock}, name)
+	c := made.Rows[0].Cells[0]
+	all, err := c.Groups[0].Cases(nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	e := &explainer{cmd: quietCommand(t.Context()), table: table, cell: c, traced: map[*trial.Result]*tracedRun{}}
-	p, err := e.reproduce(r, witness{Case: all[0], Result: &trial.Result{Events: 1, Overslept: true}, seed: 1})
+	e := &explainer{cmd: quietCommand(t.Context()), table: made, cell: c, traced: map[*trial.Result]*artifact.Unexcused{}}
+	p, err := e.reproduce(r, table.Witness{Case: all[0], Result: &trial.Result{Events: 1, Overslept: true}, Seed: 1})
 	if err != nil {
 		t.Fatalf("%s in %s: %v", lock, name, err)
 	}
-	why, data := p.explanation.cause, p.traced.data
-	if err := verify.Cause(p.traced.outcome.Timeline.Unexcused(), data.Log, why.FlawClauses); err != nil {
+	why, data := p.explanation.Cause, p.traced.Data
+	if err := verify.Cause(p.traced.Outcome.Timeline.Unexcused(), data.Log, why.FlawClauses); err != nil {
 		t.Errorf("%s in %s: %v", lock, name, err)
 	}
 	return p
@@ -149,15 +151,15 @@ func TestFlawOfAnOverlap(t *testing.T) {
 		{"zk/fair-repaired!error-enters", "partition/reset/first/acquire-4", cause.ErrorEnters},
 		{"zk/fair-repaired!no-deadline", "pause/after/first/work", cause.LateDeadline},
 	} {
-		p := reproduced(t, test.lock, test.name, resultOverlap)
+		p := reproduced(t, test.lock, test.name, table.Overlap)
 		if p.flaw.Flaw != test.want {
-			t.Errorf("%s in %s: %q, want %q", test.lock, test.name, p.explanation.cause.Headline(), test.want.Headline)
+			t.Errorf("%s in %s: %q, want %q", test.lock, test.name, p.explanation.Cause.Headline(), test.want.Headline)
 		}
-		shown, overlap := p.traced.story(p.explanation).Violation, p.traced.overlap()
+		shown, overlap := p.traced.Story(p.explanation).Violation, p.traced.Overlap()
 		if shown.From != overlap.From || shown.To != overlap.To || len(overlap.Events) != 2 {
 			t.Errorf("%s in %s: the story has %+v, and the verdict %+v", test.lock, test.name, shown, overlap)
 		}
-		for _, e := range p.traced.data.Explain(shown).Entries() {
+		for _, e := range p.traced.Data.Explain(shown).Entries() {
 			if e.Sent > overlap.From {
 				t.Errorf("%s in %s: the cause cites %v after the overlap", test.lock, test.name, e.Args)
 			}
@@ -178,39 +180,30 @@ func TestFlawOfAStuckLock(t *testing.T) {
 		{"zk/fair-repaired", "data-loss/old-clients/worker/acquire-1", cause.ServerLosesSession},
 		{"zk/go-zookeeper", "session-expiry/early/first/work", cause.WedgedHandle},
 	} {
-		if p := reproduced(t, test.lock, test.name, resultStuck); p.flaw.Flaw != test.want {
-			t.Errorf("%s in %s: %q, want %q", test.lock, test.name, p.explanation.cause.Headline(), test.want.Headline)
+		if p := reproduced(t, test.lock, test.name, table.Stuck); p.flaw.Flaw != test.want {
+			t.Errorf("%s in %s: %q, want %q", test.lock, test.name, p.explanation.Cause.Headline(), test.want.Headline)
 		}
 	}
 }
 
 func TestResentCommand(t *testing.T) {
 	for name, want := range map[string]bool{"lost-reply/resent/release-3": true, "pause/after/waiter/acquire-1": false} {
-		if got := reproduced(t, "redis/getset", name, resultOverlap).resent; got != want {
+		if got := reproduced(t, "redis/getset", name, table.Overlap).resent; got != want {
 			t.Errorf("%s needs a resent command: %v", name, got)
 		}
 	}
 }
 
 func TestNoGrantIsBlamedOnTheDirectory(t *testing.T) {
-	p := reproduced(t, "zk/fair", "server-outage/frozen/first/acquire-1", resultOverlap)
+	p := reproduced(t, "zk/fair", "server-outage/frozen/first/acquire-1", table.Overlap)
 	if p.flaw.Flaw != cause.ErrorEnters || p.line != "" {
-		t.Errorf("%q at %s", p.explanation.cause.Headline(), p.line)
+		t.Errorf("%q at %s", p.explanation.Cause.Headline(), p.line)
 	}
 }
 
 // A CI check would repeat this run with punctual waiters, since calls fail in it.
 func TestOverlapOfLateWaitersRepeats(t *testing.T) {
-	if p := reproduced(t, "redis/getset-repaired!loser-writes", "none/mixed", resultOverlap); p.flaw.Flaw == nil {
+	if p := reproduced(t, "redis/getset-repaired!loser-writes", "none/mixed", table.Overlap); p.flaw.Flaw == nil {
 		t.Error("it has no flaw")
-	}
-}
-
-func TestReentryNeedsADeclaration(t *testing.T) {
-	for _, column := range []string{"reentry", "reentry/nested"} {
-		table := planned(t, 1, []string{"redis/locker", "redis/setnx-px"}, column)
-		if table.rows[0].cells[0] == nil || table.rows[1].cells[0] != nil {
-			t.Errorf("%s must apply only to the reentrant lock", column)
-		}
 	}
 }

@@ -9,84 +9,86 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/anomaly"
 	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/outdir"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/table"
 	"github.com/picklock-dev/picklock/scenarios/table/cases"
 	"github.com/picklock-dev/picklock/scenarios/table/trial"
 )
 
 // sample makes a table of Redis locks from a name and the letters of its cells for each row.
-func sample(rows ...[2]string) *table {
-	t := &table{seeds: scenarios.SeedsUpTo(10)}
+func sample(rows ...[2]string) *comparison {
+	t := newComparison(&table.Table{Seeds: scenarios.SeedsUpTo(10)})
 	for i := range strings.Fields(rows[0][1]) {
-		t.columns = append(t.columns, column{
-			Column: &cases.Column{Word: Prefix + cases.Names[i]}, name: cases.Names[i], about: rows[0][0],
+		t.Columns = append(t.Columns, table.Column{
+			Column: &cases.Column{Word: Prefix + cases.Names[i]}, Name: cases.Names[i], About: rows[0][0],
 		})
 	}
 	for _, written := range rows {
-		r := row{lock: lock{NamedLock: source.NamedLock{Name: written[0]}}}
-		r.lock.entry.Backend = scenarios.RedisMachine
+		r := table.Row{Lock: table.Lock{NamedLock: campaign.NamedLock{Name: written[0]}}}
+		r.Lock.Entry.Backend = scenarios.RedisMachine
 		for i, letters := range strings.Fields(written[1]) {
-			r.cells = append(r.cells, sampleCell(r.lock, cases.Names[i], letters))
+			r.Cells = append(r.Cells, sampleCell(r.Lock, cases.Names[i], letters))
 		}
-		t.rows = append(t.rows, r)
+		t.Rows = append(t.Rows, r)
 	}
 	return t
 }
 
-func sampleCell(l lock, fault, letters string) *cell {
+// sampleCell has one run.
+func sampleCell(l table.Lock, fault, letters string) *table.Cell {
 	if letters == "-" {
 		return nil
 	}
-	var kinds []anomaly.Kind
-	for i, r := range anomalyResults {
-		if strings.Contains(letters, "OWSR"[i:i+1]) {
-			kinds = append(kinds, r.kind)
+	c := &table.Cell{Lock: l, Fault: fault, Lease: 10 * time.Second, Witnesses: map[table.Result][]table.Witness{}}
+	if letters != "?" && letters != "F" {
+		c.Runs = 1
+	}
+	c.NotLinearizable = strings.Count(letters, "*")
+	for i, r := range table.BadResults {
+		if !strings.Contains(letters, "OWSRF"[i:i+1]) {
+			continue
 		}
+		if c.Bad == nil {
+			c.Bad = map[table.Result]int{}
+		}
+		c.Bad[r] = 1
+		c.Witnesses[r] = []table.Witness{{Case: cases.Case{Name: "mixed"}, Result: &trial.Result{Failure: l.Name}, Seed: 4}}
 	}
-	c := newCell(l, fault)
-	c.lease = builtInLease
-	seen := &trial.Result{
-		Counts: letters != "?" && letters != "F", Anomalies: kinds, NotLinearizable: strings.Contains(letters, "*"),
-	}
-	if letters == "F" {
-		seen.Failure = l.Name
-	}
-	c.groups = []*cases.Group{{Name: "mixed"}}
-	c.add(c.record(0, cases.Case{Name: "mixed"}), cases.Case{Name: "mixed"}, 4, seen)
 	return c
 }
 
 const everyKind = "ok ? OWS F O*WS OWS OWS OWS OWS OW OW OW OWR OWSR OWS -"
 
 func TestRowInWords(t *testing.T) {
-	table := sample([2]string{"mine", "ok ? O*W OW S O* R -"})
+	made := sample([2]string{"mine", "ok ? O*W OW S O* R -"})
 	race, expiry := flawKey{Flaw: &cause.Flaw{Headline: "a race"}}, flawKey{Flaw: &cause.Flaw{Headline: "an expiry"}}
-	save := func(column int, r result, c counterexample) {
+	save := func(column int, r table.Result, c counterexample) {
 		c.result, c.place = r, "saved"
-		table.rows[0].cells[column].saved[r] = c
+		made.findingsOf(made.Rows[0].Cells[column]).saved[r] = c
 	}
-	save(2, resultOverlap, counterexample{flaw: race, line: "lock.go:20", overlap: checker.Violated})
-	save(2, resultStale, counterexample{flaw: race, overlap: checker.Violated, faultless: true, late: true})
-	save(3, resultOverlap, counterexample{flaw: expiry, overlap: checker.Holds, faultless: true})
-	save(3, resultStale, counterexample{flaw: race, line: "lock.go:9", overlap: checker.Holds})
-	save(4, resultStuck, counterexample{})
-	save(5, resultOverlap, counterexample{flaw: flawKey{Flaw: cause.ServerLosesHold}, overlap: checker.Violated})
-	table.rows[0].cells[5].further = []counterexample{
-		{result: resultOverlap, flaw: race, overlap: checker.Violated, resent: true},
+	save(2, table.Overlap, counterexample{flaw: race, line: "lock.go:20", overlap: checker.Violated})
+	save(2, table.Stale, counterexample{flaw: race, overlap: checker.Violated, faultless: true, late: true})
+	save(3, table.Overlap, counterexample{flaw: expiry, overlap: checker.Holds, faultless: true})
+	save(3, table.Stale, counterexample{flaw: race, line: "lock.go:9", overlap: checker.Holds})
+	save(4, table.Stuck, counterexample{})
+	save(5, table.Overlap, counterexample{flaw: flawKey{Flaw: cause.ServerLosesHold}, overlap: checker.Violated})
+	made.findingsOf(made.Rows[0].Cells[5]).further = []counterexample{
+		{result: table.Overlap, flaw: race, overlap: checker.Violated, resent: true},
 	}
 	var out strings.Builder
 	w := terminal{out: &out}
-	w.writeRow(table, 0)
-	w.writeServers(table)
-	w.writeResult(table)
+	w.writeRow(made, 0)
+	w.writeServers(made)
+	w.writeResult(made)
 	const want = `
 mine: a lease of 10s
   1. An expiry
@@ -122,10 +124,10 @@ flaws of its own  4
 }
 
 func TestTextFitsItsWidth(t *testing.T) {
-	table := sample([2]string{"redis/getset-repaired", everyKind})
+	made := sample([2]string{"redis/getset-repaired", everyKind})
 	for _, width := range []int{40, 60, defaultWidth, 200} {
 		var out strings.Builder
-		terminal{&out, width}.writeRow(table, 0)
+		terminal{&out, width}.writeRow(made, 0)
 		for line := range strings.Lines(out.String()) {
 			if len(line)-1 > width {
 				t.Errorf("a line has more than %d columns: %s", width, line)
@@ -146,9 +148,9 @@ func TestResultFitsTheTerminal(t *testing.T) {
 		if rows == nil {
 			continue
 		}
-		table := sample(rows...)
+		made := sample(rows...)
 		var out strings.Builder
-		terminal{out: &out}.writeResult(table)
+		terminal{out: &out}.writeResult(made)
 		lines := strings.Split(strings.TrimSpace(out.String()), "\n")
 		if slices.ContainsFunc(lines, func(line string) bool { return len(line) > defaultWidth }) ||
 			strings.HasPrefix(lines[len(lines)-1], ownFlawsLabel) != wantCells ||
@@ -159,14 +161,15 @@ func TestResultFitsTheTerminal(t *testing.T) {
 }
 
 func TestServerIsToldOnce(t *testing.T) {
-	table := sample([2]string{"a", "ok O"}, [2]string{"b", "O O"}, [2]string{"c", "ok ok"})
-	for _, c := range table.applicable() {
-		if c.broken() {
-			c.saved[resultOverlap] = counterexample{result: resultOverlap, flaw: flawKey{Flaw: cause.ServerLosesHold}}
+	made := sample([2]string{"a", "ok O"}, [2]string{"b", "O O"}, [2]string{"c", "ok ok"})
+	for _, c := range made.Applicable() {
+		if c.Broken() {
+			lost := counterexample{result: table.Overlap, flaw: flawKey{Flaw: cause.ServerLosesHold}}
+			made.findingsOf(c).saved[table.Overlap] = lost
 		}
 	}
-	servers := table.servers()
-	if len(servers) != 1 || len(servers[0].flaws) != 1 || len(table.ownFlaws(table.rows[1])) != 0 {
+	servers := made.servers()
+	if len(servers) != 1 || len(servers[0].flaws) != 1 || len(made.ownFlaws(made.Rows[1])) != 0 {
 		t.Fatalf("%+v", servers)
 	}
 	if got := servers[0].scopeOf(servers[0].flaws[0]); got != "plain contention, long-work; only a and b" {
@@ -174,49 +177,26 @@ func TestServerIsToldOnce(t *testing.T) {
 	}
 }
 
-// The first row is told before the last one has begun.
-func TestRowsAreToldWhenComplete(t *testing.T) {
-	table := planned(t, 1, []string{"redis/setnx-px", "zk/herd", "zk/polling"}, "long-work")
-	var order, runsThen []int
-	l := deaf
-	l.row = func(row int) error {
-		order, runsThen = append(order, row), append(runsThen, histories(table.rows[row].applicable()))
-		if last := histories(table.rows[2].applicable()); row == 0 && last > 0 {
-			t.Errorf("the last row had %d runs by then", last)
-		}
-		return nil
-	}
-	err := table.fill(t.Context(), l)
-	if err != nil || !slices.Equal(order, []int{0, 1, 2}) {
-		t.Fatal(order, err)
-	}
-	for i, r := range table.rows {
-		if runs := histories(r.applicable()); runs != runsThen[i] || runs == 0 {
-			t.Errorf("row %d was told after %d of %d runs", i, runsThen[i], runs)
-		}
-	}
-}
-
 // What was not tested is neither survived nor fatal.
 func TestSummary(t *testing.T) {
-	table := sample([2]string{"a", "ok O O ? S ok"}, [2]string{"b", "ok W F O - ?"}, [2]string{"c", "O R O O - ?"})
-	if got := table.fatalFaults(); !slices.Equal(got, []string{"long-work", "crash"}) {
+	made := sample([2]string{"a", "ok O O ? S ok"}, [2]string{"b", "ok W F O - ?"}, [2]string{"c", "O R O O - ?"})
+	if got := made.fatalFaults(); !slices.Equal(got, []string{"long-work", "crash"}) {
 		t.Errorf("no lock survives %v", got)
 	}
 }
 
 func TestInterruptKeepsTheTable(t *testing.T) {
-	table, dir := filled(t, 1, []string{"redis/getset-classic"}, "long-work"), t.TempDir()
+	made, dir := filled(t, 1, []string{"redis/getset-classic"}, "long-work"), t.TempDir()
 	ctx, interrupt := context.WithCancel(t.Context())
 	cmd, counterexamples := &cobra.Command{}, &outdir.Stage{Dir: dir}
 	cmd.SetContext(ctx)
 	cmd.SetErr(io.Discard)
-	if err := table.explainCell(cmd, table.rows[0], table.rows[0].cells[0], counterexamples); err != nil {
+	if err := made.explainCell(cmd, made.Rows[0], made.Rows[0].Cells[0], counterexamples); err != nil {
 		t.Fatal(err)
 	}
 	interrupt()
 	withPlots := &command{flags: source.SearchFlags{In: &source.LockSource{}}, plots: true}
-	_, err := withPlots.write(cmd, table, counterexamples)
+	_, err := withPlots.write(cmd, made, counterexamples)
 	if err == nil {
 		t.Error("the interrupt is not reported")
 	}
@@ -235,18 +215,18 @@ func TestInterruptKeepsFinishedCells(t *testing.T) {
 	dir := t.TempDir()
 	// The second must not replace the first.
 	for _, written := range []string{dir, filepath.Join(dir, outdir.InterruptedFolder)} {
-		table := planned(t, 1, []string{"redis/getset-classic", "zk/polling"}, "long-work", "timeout")
+		made := planned(t, 1, []string{"redis/getset-classic", "zk/polling"}, "long-work", "timeout")
 		ctx, interrupt := context.WithCancel(t.Context())
 		cmd, l, stage := quietCommand(ctx), deaf, &outdir.Stage{Dir: dir}
-		l.cell = func(r row, c *cell) error {
+		l.Cell = func(r table.Row, c *table.Cell) error {
 			defer interrupt()
-			return cmp.Or(ctx.Err(), table.explainCell(cmd, r, c, stage))
+			return cmp.Or(ctx.Err(), made.explainCell(cmd, r, c, stage))
 		}
-		if table.fill(ctx, l) == nil || writeFinishedCells(cmd, table, stage) == nil {
+		if made.Fill(ctx, l) == nil || writeFinishedCells(cmd, made, stage) == nil {
 			t.Error("the interrupt is not reported")
 		}
 		records, err := os.ReadFile(filepath.Join(written, "compare.csv"))
-		if strings.Count(string(records), "\n") != 2 || table.rows[0].cells[1].results()[0] != resultInterrupted {
+		if strings.Count(string(records), "\n") != 2 || made.Rows[0].Cells[1].Results()[0] != table.Interrupted {
 			t.Errorf("want only the first cell: %v\n%s", err, records)
 		}
 		if _, err := os.Stat(filepath.Join(written, "runs/long-work/redis-getset-classic/overlap/replay.txt")); err != nil {
@@ -256,10 +236,10 @@ func TestInterruptKeepsFinishedCells(t *testing.T) {
 }
 
 func TestUnfinishedTableLeavesNothing(t *testing.T) {
-	table, dir := filled(t, 1, []string{"redis/getset-classic"}, "long-work"), filepath.Join(t.TempDir(), "new")
+	made, dir := filled(t, 1, []string{"redis/getset-classic"}, "long-work"), filepath.Join(t.TempDir(), "new")
 	cmd, counterexamples := &cobra.Command{}, &outdir.Stage{Dir: dir}
 	cmd.SetContext(t.Context())
-	err := table.explainCell(cmd, table.rows[0], table.rows[0].cells[0], counterexamples)
+	err := made.explainCell(cmd, made.Rows[0], made.Rows[0].Cells[0], counterexamples)
 	_, unstaged := os.Stat(dir)
 	if err != nil || unstaged != nil {
 		t.Fatal(err, unstaged)

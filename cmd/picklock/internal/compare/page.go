@@ -16,6 +16,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/reports/theme"
+	"github.com/picklock-dev/picklock/scenarios/table"
 )
 
 //go:embed page.html
@@ -85,8 +86,8 @@ type pageEffect struct {
 // pageLabel shows a result. Link leads to the details of its cell.
 type pageLabel struct{ Text, Class, Title, Link string }
 
-func (r result) label(link string) pageLabel {
-	return pageLabel{Text: r.name, Class: r.key, Title: r.meaning, Link: link}
+func pageLabelOf(r table.Result, link string) pageLabel {
+	return pageLabel{Text: r.Name, Class: r.Key, Title: r.Meaning, Link: link}
 }
 
 type pagePlot struct {
@@ -94,7 +95,7 @@ type pagePlot struct {
 	SVG                        template.URL
 }
 
-func (t *table) writePage(w io.Writer, plots []plot) (err error) {
+func (t *comparison) writePage(w io.Writer, plots []plot) (err error) {
 	page := pageData{Theme: template.CSS(theme.CSS), Intro: introduction, Summary: t.summary()}
 	for _, failure := range t.failures() {
 		page.Failures = append(page.Failures, visible.Line(failure))
@@ -104,7 +105,7 @@ func (t *table) writePage(w io.Writer, plots []plot) (err error) {
 		page.Servers = append(page.Servers, pageServer{s.lead(), pageFlaws(s.flaws)})
 	}
 	for _, r := range t.legend() {
-		page.Legend = append(page.Legend, r.label(""))
+		page.Legend = append(page.Legend, pageLabelOf(r, ""))
 	}
 	page.Race, err = t.pageRace()
 	if err != nil {
@@ -124,20 +125,20 @@ func (t *table) writePage(w io.Writer, plots []plot) (err error) {
 	return template.Must(template.New("compare").Parse(pageSource)).Execute(w, page)
 }
 
-func (t *table) addCells(page *pageData) {
-	for _, c := range t.columns {
-		page.Columns = append(page.Columns, pageTerm{c.name, c.phrase(), visible.Line(c.about)})
+func (t *comparison) addCells(page *pageData) {
+	for _, c := range t.Columns {
+		page.Columns = append(page.Columns, pageTerm{c.Name, c.Phrase(), visible.Line(c.About)})
 	}
-	for i, r := range t.rows {
+	for i, r := range t.Rows {
 		shown := pageRow{
-			ID: fmt.Sprint("lock:", i+1), Name: visible.Line(r.lock.String()), Notes: t.notes(r), Heading: t.heading(i),
+			ID: fmt.Sprint("lock:", i+1), Name: visible.Line(r.Lock.String()), Notes: t.notes(r), Heading: t.heading(i),
 			Flaws: pageFlaws(t.ownFlaws(r)),
 		}
-		for k, c := range r.cells {
+		for k, c := range r.Cells {
 			id := ""
-			if c != nil && !c.interrupted {
-				id = fmt.Sprintf("%s-%d", c.fault, i+1)
-				page.Details = append(page.Details, c.details(id, page.Columns[k].About))
+			if c != nil && !c.Interrupted {
+				id = fmt.Sprintf("%s-%d", c.Fault, i+1)
+				page.Details = append(page.Details, t.details(c, id, page.Columns[k].About))
 			}
 			shown.Cells = append(shown.Cells, pageLabels(c, id))
 		}
@@ -156,14 +157,14 @@ func (t *table) addCells(page *pageData) {
 }
 
 // pageRace is nil if no lock has the GETSET race.
-func (t *table) pageRace() (*pageRace, error) {
+func (t *comparison) pageRace() (*pageRace, error) {
 	c, saved := t.featuredCounterexample()
 	if saved.race == nil {
 		return nil, nil
 	}
 	svg, err := embeddedSVG(saved.race, pageRaceWidth)
 	return &pageRace{
-		Lock: visible.Line(c.lock.String()), Fault: cmp.Or(saved.workload, t.phraseOf(c)), Link: saved.link(cli.ReportFile),
+		Lock: visible.Line(c.Lock.String()), Fault: cmp.Or(saved.workload, t.phraseOf(c)), Link: saved.link(cli.ReportFile),
 		Summary: saved.summary, SVG: svg,
 	}, err
 }
@@ -174,9 +175,9 @@ func embeddedSVG(f *chart.Figure, width vg.Length) (template.URL, error) {
 	return template.URL("data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString(svg.Bytes())), err
 }
 
-func pageLabels(c *cell, id string) (all []pageLabel) {
-	for _, r := range c.shownResults() {
-		all = append(all, r.label(id))
+func pageLabels(c *table.Cell, id string) (all []pageLabel) {
+	for _, r := range c.ShownResults() {
+		all = append(all, pageLabelOf(r, id))
 	}
 	return all
 }
@@ -191,7 +192,7 @@ func pageFlaws(flaws []*flaw) (all []pageFlaw) {
 			shown.Locks = visible.Line(strings.Join(f.locks, ", "))
 		}
 		for _, e := range f.effects() {
-			effect := pageEffect{Text: e.String(), Class: e.sightings[0].results[0].key, Lead: e.lead()}
+			effect := pageEffect{Text: e.String(), Class: e.sightings[0].results[0].Key, Lead: e.lead()}
 			for _, s := range e.sightings {
 				fault := pageLabel{Text: s.String(), Title: fmt.Sprintf("Seed %d of %s", s.shown.seed, s.shown.name)}
 				if s.shown.place != "" {

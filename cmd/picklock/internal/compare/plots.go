@@ -65,7 +65,7 @@ var experiments = []experiment{
 
 // drawPlots writes each experiment as a sweep, so that "picklock plot" can draw it again. With an error it returns
 // the plots that were finished.
-func (c *command) drawPlots(cmd *cobra.Command, t *table, draft string) (all []plot, err error) {
+func (c *command) drawPlots(cmd *cobra.Command, t *comparison, draft string) (all []plot, err error) {
 	for _, e := range experiments {
 		sweep, err := c.sweepOf(e, t)
 		if err != nil {
@@ -100,7 +100,7 @@ func (c *command) drawPlots(cmd *cobra.Command, t *table, draft string) (all []p
 	return all, nil
 }
 
-func (c *command) sweepOf(e experiment, t *table) (*campaign.Sweep, error) {
+func (c *command) sweepOf(e experiment, t *comparison) (*campaign.Sweep, error) {
 	clients, err := scenarios.ParseVariations("clients=" + e.clients)
 	if err != nil {
 		return nil, cli.Internal(err)
@@ -112,18 +112,18 @@ func (c *command) sweepOf(e experiment, t *table) (*campaign.Sweep, error) {
 	if e.crowded {
 		sweep.Workers = collectingSooner(sweep.Workers)
 	}
-	for _, r := range t.rows {
-		if len(c.flags.Named) == 0 && !slices.Contains(plottedLocks, r.lock.String()) {
+	for _, r := range t.Rows {
+		if len(c.flags.Named) == 0 && !slices.Contains(plottedLocks, r.Lock.String()) {
 			continue
 		}
-		s, err := r.lock.parse(Prefix+e.scenario, embedded("plots/"+e.scenario))
+		s, err := r.Lock.Parse(Prefix+e.scenario, embedded("plots/"+e.scenario))
 		if err != nil {
 			return nil, cli.Internal(err)
 		}
 		if s.Replicas > 0 { // only the real client can wait for them
 			sweep.Transport = runner.Wire
 		}
-		sweep.Entrants = append(sweep.Entrants, campaign.Entrant{Scenario: s, Implementation: r.lock.Name})
+		sweep.Entrants = append(sweep.Entrants, campaign.Entrant{Scenario: s, Implementation: r.Lock.Name})
 	}
 	return sweep, nil
 }

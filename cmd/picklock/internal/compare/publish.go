@@ -16,6 +16,7 @@ import (
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/search"
+	"github.com/picklock-dev/picklock/scenarios/table"
 )
 
 const runsFolder = "runs"
@@ -46,7 +47,7 @@ func checkFolder(dir string) error {
 }
 
 // publish adds the table's files to a draft, and puts them and the counterexamples in the place of an earlier table.
-func (t *table) publish(draft, folder string, drawn []plot) error {
+func (t *comparison) publish(draft, folder string, drawn []plot) error {
 	staged := t.placeCounterexamples(folder)
 	err := t.writeFiles(draft, drawn)
 	if err == nil {
@@ -69,7 +70,7 @@ func publishCounterexamples(staged []counterexample, folder string) error {
 
 // placeCounterexamples gives each saved one a free place. Those of further flaws come last, so that they get the
 // numbered names.
-func (t *table) placeCounterexamples(folder string) (staged []counterexample) {
+func (t *comparison) placeCounterexamples(folder string) (staged []counterexample) {
 	taken := map[string]bool{}
 	placed := func(c counterexample) counterexample {
 		if c.staged == "" {
@@ -84,16 +85,17 @@ func (t *table) placeCounterexamples(folder string) (staged []counterexample) {
 		taken[c.place], staged = true, append(staged, c)
 		return c
 	}
-	for _, c := range t.applicable() {
-		for _, r := range badResults {
-			if saved, exists := c.saved[r]; exists {
-				c.saved[r] = placed(saved)
+	for _, c := range t.Applicable() {
+		for _, r := range table.BadResults {
+			if saved, exists := t.findingsOf(c).saved[r]; exists {
+				t.findingsOf(c).saved[r] = placed(saved)
 			}
 		}
 	}
-	for _, c := range t.applicable() {
-		for i := range c.further {
-			c.further[i] = placed(c.further[i])
+	for _, c := range t.Applicable() {
+		further := t.findingsOf(c).further
+		for i := range further {
+			further[i] = placed(further[i])
 		}
 	}
 	return staged
@@ -121,7 +123,7 @@ func removeCounterexamples(folder string) error {
 	for _, replay := range replays {
 		place := filepath.Dir(filepath.FromSlash(replay))
 		key := numberSuffix.ReplaceAllString(filepath.Base(place), "")
-		isOfTable := slices.ContainsFunc(badResults, func(r result) bool { return r.key == key })
+		isOfTable := slices.ContainsFunc(table.BadResults, func(r table.Result) bool { return r.Key == key })
 		if !isOfTable || checkUntouched(filepath.Join(folder, place)) != nil {
 			continue
 		}

@@ -6,19 +6,20 @@ import (
 
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/table"
 )
 
 // server is Redis or ZooKeeper, with its locks and the flaws that none of them is to blame for.
 type server struct {
 	name  string
-	rows  []row
+	rows  []table.Row
 	flaws []*flaw
 }
 
 // servers leaves out one that has no flaw.
-func (t *table) servers() (all []server) {
+func (t *comparison) servers() (all []server) {
 	for _, kind := range [][2]string{{scenarios.RedisMachine, "Redis"}, {scenarios.ZooKeeperMachine, "ZooKeeper"}} {
-		rows := slices.DeleteFunc(slices.Clone(t.rows), func(r row) bool { return r.lock.entry.Backend != kind[0] })
+		rows := slices.DeleteFunc(slices.Clone(t.Rows), func(r table.Row) bool { return r.Lock.Entry.Backend != kind[0] })
 		flaws := slices.DeleteFunc(t.flaws(rows...), func(f *flaw) bool { return !f.ofServer() })
 		if len(flaws) > 0 {
 			all = append(all, server{kind[1], rows, flaws})
@@ -36,7 +37,7 @@ func (s server) scopeOf(f *flaw) string {
 		faults = append(faults, seen.fault)
 	}
 	for _, r := range s.rows {
-		if name := r.lock.String(); slices.Contains(f.locks, name) {
+		if name := r.Lock.String(); slices.Contains(f.locks, name) {
 			with = append(with, name)
 		} else {
 			without = append(without, name)

@@ -5,13 +5,14 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/scenarios/table"
 )
 
 // summary says what the table rests on, and which faults no lock survives. It ranks nothing, since the faults are not
 // equally likely.
-func (t *table) summary() []string {
-	sentences := []string{"Porcupine checked " + historyCount(t.applicable()) + ".", t.leaseSentence(), t.depthSentence()}
-	if fatal := t.fatalFaults(); len(t.rows) > 1 && fatal != nil {
+func (t *comparison) summary() []string {
+	sentences := []string{"Porcupine checked " + historyCount(t.Applicable()) + ".", t.leaseSentence(), t.depthSentence()}
+	if fatal := t.fatalFaults(); len(t.Rows) > 1 && fatal != nil {
 		sentences = append(sentences, "No lock here survives "+quantity.Choice(fatal)+".")
 	}
 	if t.preemptingCommand != "" {
@@ -22,31 +23,32 @@ func (t *table) summary() []string {
 }
 
 // depthSentence is "" if no good cell has drawn cases.
-func (t *table) depthSentence() string {
+func (t *comparison) depthSentence() string {
 	cells, runs, drawn := 0, 0, 0
-	for _, c := range t.applicable() {
-		if c.survived() && c.search.Search != nil {
+	for _, c := range t.Applicable() {
+		if c.Survived() && c.HasDraws() {
 			cells++
-			runs += c.runs
-			drawn += c.drawnRuns()
+			runs += c.Runs
+			drawn += c.DrawnRuns()
 		}
 	}
 	if cells == 0 {
 		return ""
 	}
 	average := func(sum int) int { return (sum + cells/2) / cells }
-	deeper := 5 * max(t.seeds.Len(), defaultSeeds)
+	deeper := 5 * max(t.Seeds.Len(), table.DefaultSeeds)
 	return fmt.Sprintf("A good result is no proof: on average it rests on %s of enumerated cases and %d of random ones, "+
 		"and --seeds 1-%d draws %d.", quantity.Plural(average(runs-drawn), "run"), average(drawn), deeper,
-		deeper*drawsPerSeed)
+		deeper*table.DrawsPerSeed)
 }
 
 // fatalFaults are those that broke every lock to which they apply.
-func (t *table) fatalFaults() (names []string) {
-	for i, c := range t.columns {
-		applies := slices.ContainsFunc(t.rows, func(r row) bool { return r.cells[i] != nil })
-		if applies && !slices.ContainsFunc(t.rows, func(r row) bool { return r.cells[i] != nil && !r.cells[i].broken() }) {
-			names = append(names, c.name)
+func (t *comparison) fatalFaults() (names []string) {
+	for i, c := range t.Columns {
+		applies := slices.ContainsFunc(t.Rows, func(r table.Row) bool { return r.Cells[i] != nil })
+		unbroken := func(r table.Row) bool { return r.Cells[i] != nil && !r.Cells[i].Broken() }
+		if applies && !slices.ContainsFunc(t.Rows, unbroken) {
+			names = append(names, c.Name)
 		}
 	}
 	return names

@@ -13,6 +13,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	texttable "github.com/picklock-dev/picklock/internal/base/table"
 	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/scenarios/table"
 	"github.com/picklock-dev/picklock/scenarios/table/cases"
 )
 
@@ -39,13 +40,13 @@ func (w terminal) paragraph(text, indent string) {
 	w.wrap("", indent, strings.Fields(visible.Line(text)))
 }
 
-func (w terminal) writeRow(t *table, i int) {
-	r := t.rows[i]
+func (w terminal) writeRow(t *comparison, i int) {
+	r := t.Rows[i]
 	fmt.Fprintln(w.out)
 	if heading := t.heading(i); heading != "" && !t.hasFewLocks() {
 		fmt.Fprintf(w.out, "%s\n\n", strings.ToUpper(heading))
 	}
-	title := r.lock.String()
+	title := r.Lock.String()
 	if notes := t.notes(r); notes != nil {
 		title += ": " + strings.Join(notes, "; ")
 	}
@@ -69,12 +70,12 @@ func (w terminal) writeFlaw(head string, f *flaw) {
 		for _, s := range e.sightings {
 			faults = append(faults, s.String())
 		}
-		w.wrap(indent, indent+"  ", slices.Concat([]string{e.worst().name + ";", e.lead()}, withCommas(faults)))
+		w.wrap(indent, indent+"  ", slices.Concat([]string{e.worst().Name + ";", e.lead()}, withCommas(faults)))
 	}
 }
 
 // writeServers lists once for each server the flaws that no lock is to blame for.
-func (w terminal) writeServers(t *table) {
+func (w terminal) writeServers(t *comparison) {
 	for _, s := range t.servers() {
 		fmt.Fprintln(w.out)
 		w.paragraph(s.lead()+":", "")
@@ -94,17 +95,7 @@ func withCommas(items []string) (parts []string) {
 	return parts
 }
 
-// phrase names a column for people, since "ok with none" would say the opposite of what is meant.
-func (c column) phrase() string {
-	if c.Word == cases.Prefix+cases.PlainContention {
-		return plainContention
-	}
-	return c.name
-}
-
-const plainContention = "plain contention"
-
-func (w terminal) writeSummary(t *table) {
+func (w terminal) writeSummary(t *comparison) {
 	w.writeServers(t)
 	fmt.Fprintln(w.out)
 	w.paragraph(strings.Join(t.summary(), " "), "")
@@ -114,41 +105,41 @@ func (w terminal) writeSummary(t *table) {
 }
 
 // writeCell is the progress of a user's lock, whose row can take minutes.
-func writeCell(out io.Writer, t *table, c *cell) {
-	results := quantity.List(namesOf(c.results()))
-	cli.WriteLine(out, "so far: ", fmt.Sprintf("%s with %s: %s", c.lock, t.phraseOf(c), results))
+func writeCell(out io.Writer, t *comparison, c *table.Cell) {
+	results := quantity.List(table.NamesOf(c.Results()))
+	cli.WriteLine(out, "so far: ", fmt.Sprintf("%s with %s: %s", c.Lock, t.phraseOf(c), results))
 }
 
 // writeReplay suggests a counterexample. replay gives the command that repeats the run in a directory.
-func (w terminal) writeReplay(t *table, folder string, replay func(dir string) string) {
+func (w terminal) writeReplay(t *comparison, folder string, replay func(dir string) string) {
 	c, saved := t.featuredCounterexample()
 	if c == nil {
 		return
 	}
 	fault := cmp.Or(saved.workload, t.phraseOf(c))
-	sentence := fmt.Sprintf("Replay a counterexample, such as that of %s under %s:", c.lock, fault)
+	sentence := fmt.Sprintf("Replay a counterexample, such as that of %s under %s:", c.Lock, fault)
 	if saved.race != nil {
-		sentence = fmt.Sprintf("Replay the GETSET race, which gave %s two holders under %s:", c.lock, fault)
+		sentence = fmt.Sprintf("Replay the GETSET race, which gave %s two holders under %s:", c.Lock, fault)
 	}
 	fmt.Fprintln(w.out)
 	w.paragraph(sentence, "")
 	fmt.Fprintf(w.out, "  %s\n", replay(filepath.Join(folder, saved.place)))
 }
 
-func (t *table) phraseOf(c *cell) string {
-	return t.columns[slices.IndexFunc(t.columns, func(col column) bool { return col.name == c.fault })].phrase()
+func (t *comparison) phraseOf(c *table.Cell) string {
+	return t.Columns[slices.IndexFunc(t.Columns, func(col table.Column) bool { return col.Name == c.Fault })].Phrase()
 }
 
 // featuredCounterexample is the GETSET race if it was found, best in the column that is made for it. Otherwise it is
 // the first counterexample, and the cell is nil if there is none.
-func (t *table) featuredCounterexample() (featured *cell, saved counterexample) {
+func (t *comparison) featuredCounterexample() (featured *table.Cell, saved counterexample) {
 	best := 0
-	for _, c := range t.applicable() {
-		for _, seen := range c.counterexamples() {
+	for _, c := range t.Applicable() {
+		for _, seen := range t.counterexamples(c) {
 			rank := 1
 			if seen.race != nil {
 				rank++
-				if c.fault == cases.ExpiryRace {
+				if c.Fault == cases.ExpiryRace {
 					rank++
 				}
 			}
@@ -160,8 +151,8 @@ func (t *table) featuredCounterexample() (featured *cell, saved counterexample) 
 	return featured, saved
 }
 
-func historyCount(cells []*cell) string {
-	if n := histories(cells); n != 1 {
+func historyCount(cells []*table.Cell) string {
+	if n := table.Histories(cells); n != 1 {
 		return strconv.Itoa(n) + " histories"
 	}
 	return "1 history"

@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/anomaly/verdict"
 	"github.com/picklock-dev/picklock/checker/foreign"
 	"github.com/picklock-dev/picklock/checker/foreign/recorded"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/table"
@@ -38,7 +38,7 @@ type checked struct {
 
 	history *history.History
 	with    recorded.Checker
-	overlap *compare.Overlap
+	overlap *verdict.Porcupine
 }
 
 // unreadable takes the place of checked for a file that cannot be read.
@@ -72,10 +72,10 @@ func newChecked(name string, file, r *foreign.Recording, with recorded.Checker) 
 		c.Model = "reentrant"
 	}
 	if with.Object == foreign.Lock && with.Model.Name == "" && slices.ContainsFunc(c.Verdicts, isPrimary) {
-		c.overlap = compare.OverlapIn(&r.History)
+		c.overlap = verdict.OverlapIn(&r.History)
 	}
 	if c.overlap != nil {
-		c.Unexcused = c.overlap.Results
+		c.Unexcused = c.overlap.Results()
 	}
 	return c
 }
@@ -88,7 +88,7 @@ func (c *checked) shownVerdicts() []checker.Verdict {
 		return all
 	}
 	isOther := func(x checker.Violation) bool { return x.Kind != checker.KindIllegalAcquire }
-	for _, ofTable := range c.overlap.Verdicts {
+	for _, ofTable := range c.overlap.Both() {
 		i := slices.IndexFunc(all, func(v checker.Verdict) bool { return v.Property == ofTable.Property })
 		switch {
 		case i < 0:

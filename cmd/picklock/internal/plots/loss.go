@@ -3,6 +3,7 @@ package plots
 import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
 // withOwnLoss sets the option "loss" if a user's lock reads it with this value. Varying it then drops no packets. Only
@@ -12,7 +13,7 @@ func withOwnLoss(in *source.LockSource, s *scenarios.Scenario, lock, value strin
 	if err != nil || !entry.Library || entry.Guest {
 		return s
 	}
-	named := source.NamedLock{Name: lock, Options: map[string]string{string(scenarios.VaryLoss): value}}
+	named := campaign.NamedLock{Name: lock, Options: map[string]string{string(scenarios.VaryLoss): value}}
 	with := s.WithOptions(lock, named.Options)
 	if err := in.CheckOptions(named, with); err != nil {
 		return s

@@ -48,7 +48,7 @@ func (s *sweepCommand) sweep(cmd *cobra.Command, word string) (*campaign.Sweep, 
 }
 
 // locks lists what is compared.
-func (s *sweepCommand) locks(word string) (locks []source.NamedLock, err error) {
+func (s *sweepCommand) locks(word string) (locks []campaign.NamedLock, err error) {
 	switch {
 	case len(s.flags.Named) > 0:
 		return s.flags.Named, nil
@@ -60,7 +60,7 @@ func (s *sweepCommand) locks(word string) (locks []source.NamedLock, err error) 
 		return nil, err
 	}
 	for _, e := range scenario.Implementations {
-		locks = append(locks, source.NamedLock{Name: e.Implementation})
+		locks = append(locks, campaign.NamedLock{Name: e.Implementation})
 	}
 	if len(locks) == 0 {
 		return nil, cli.Usage("--impl: scenario %s names no lock; name some", scenario.Name)
@@ -68,7 +68,7 @@ func (s *sweepCommand) locks(word string) (locks []source.NamedLock, err error) 
 	return locks, nil
 }
 
-func (s *sweepCommand) entrant(word string, lock source.NamedLock) (campaign.Entrant, error) {
+func (s *sweepCommand) entrant(word string, lock campaign.NamedLock) (campaign.Entrant, error) {
 	entry, err := s.flags.In.Locks.Catalogue().Lookup(lock.Name)
 	if err != nil {
 		return campaign.Entrant{}, err

@@ -27,8 +27,8 @@ type SearchFlags struct {
 	jobs      int
 	Budget    time.Duration
 	Locks     []string
-	Named     []NamedLock // Locks with their options, after Read
-	Compares  bool        // a lock may be named several times, with different options
+	Named     []campaign.NamedLock // Locks with their options, after Read
+	Compares  bool                 // a lock may be named several times, with different options
 	Transport runner.Transport
 	Queue     string           // where other machines get seeds; "" = they do not
 	Workers   campaign.Workers // follow from jobs and queue

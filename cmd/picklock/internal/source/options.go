@@ -14,45 +14,21 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
-// NamedLock is a lock as --impl names it: LOCK, or LOCK:OPTION=VALUE with any number of options.
-type NamedLock struct {
-	Name    string
-	Options map[string]string
-}
-
-func (l NamedLock) String() string {
-	parts := []string{l.Name}
-	for _, option := range slices.Sorted(maps.Keys(l.Options)) {
-		parts = append(parts, option+"="+l.Options[option])
-	}
-	return strings.Join(parts, ":")
-}
-
-// CheckNotVaried refuses an option that --vary would replace.
-func (l NamedLock) CheckNotVaried(quantities []string) error {
-	for _, name := range quantities {
-		if _, set := l.Options[name]; set {
-			return cli.Usage("--impl %s: %s is also varied; give it once", l, name)
-		}
-	}
-	return nil
-}
-
 // optionStart lets a value have colons, as an ACL does.
 var optionStart = regexp.MustCompile(`:([a-z][a-z0-9-]*)=`)
 
 // parseLock reads "redis/setnx-px:retry=1ms:renew=on". The name of a subtest may look like that too, and comes first.
-func (in *LockSource) parseLock(text string) (NamedLock, error) {
+func (in *LockSource) parseLock(text string) (campaign.NamedLock, error) {
 	text = strings.TrimSpace(text)
 	if entry, err := in.Locks.Catalogue().Lookup(text); err == nil {
-		return NamedLock{Name: entry.Name}, nil
+		return campaign.NamedLock{Name: entry.Name}, nil
 	}
 	parts := optionStart.Split(text, -1)
 	entry, err := in.Locks.Catalogue().Lookup(strings.TrimSpace(parts[0]))
 	if err != nil {
-		return NamedLock{}, cli.Usage("--impl: %w", err)
+		return campaign.NamedLock{}, cli.Usage("--impl: %w", err)
 	}
-	lock := NamedLock{Name: entry.Name, Options: map[string]string{}}
+	lock := campaign.NamedLock{Name: entry.Name, Options: map[string]string{}}
 	for i, match := range optionStart.FindAllStringSubmatch(text, -1) {
 		option, value := match[1], parts[i+1]
 		if !scenarios.Quantity(option).IsOptionOf(entry) {
@@ -85,9 +61,9 @@ func (f *SearchFlags) readLocks() (err error) {
 }
 
 // WithoutOptions names some locks as they are.
-func WithoutOptions(names []string) (locks []NamedLock) {
+func WithoutOptions(names []string) (locks []campaign.NamedLock) {
 	for _, name := range names {
-		locks = append(locks, NamedLock{Name: name})
+		locks = append(locks, campaign.NamedLock{Name: name})
 	}
 	return locks
 }
@@ -95,9 +71,9 @@ func WithoutOptions(names []string) (locks []NamedLock) {
 // Written is the value of --impl that runs a lock again in a scenario.
 func (in *LockSource) Written(name string, s *scenarios.Scenario) string {
 	if e, _ := s.Expects(name); e.OptionsOnly { // also known to a campaign that was resumed or merged
-		return NamedLock{name, e.Knobs}.String()
+		return campaign.NamedLock{Name: name, Options: e.Knobs}.String()
 	}
-	if i := slices.IndexFunc(in.named, func(l NamedLock) bool { return l.Name == name }); i >= 0 {
+	if i := slices.IndexFunc(in.named, func(l campaign.NamedLock) bool { return l.Name == name }); i >= 0 {
 		return in.named[i].String()
 	}
 	return name
@@ -123,7 +99,7 @@ func (f *SearchFlags) SetOptions(c *campaign.Campaign) error {
 
 // CheckOptions constructs a lock once, for the first scenario that fits it. A bad option is then one usage error, and
 // not a failure of every seed.
-func (in *LockSource) CheckOptions(lock NamedLock, all ...*scenarios.Scenario) error {
+func (in *LockSource) CheckOptions(lock campaign.NamedLock, all ...*scenarios.Scenario) error {
 	if len(lock.Options) == 0 {
 		return nil
 	}

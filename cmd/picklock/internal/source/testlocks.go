@@ -29,7 +29,7 @@ type LockSource struct {
 	// chosen are the locks of --in that the command runs, once LookUp has been called.
 	chosen []campaign.Description
 	// named are the locks of --impl with their options.
-	named []NamedLock
+	named []campaign.NamedLock
 	// OnFailedTests is called instead of the command if failed tests have left no lock; it may be nil.
 	OnFailedTests func(cmd *cobra.Command, exitCode int) error
 	// unloadable says why the file of --in could not be loaded; nil if it was.

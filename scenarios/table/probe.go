@@ -1,17 +1,16 @@
-package compare
+package table
 
 import (
 	"cmp"
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
-	"github.com/spf13/cobra"
-
 	"github.com/picklock-dev/picklock/checker/facts/tolerance"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/usage"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/table/trial"
 )
@@ -28,15 +27,15 @@ as-deployed: true
 const mostReplicas = 5
 
 // probe finds out which lease each lock needs, and for how many replicas it waits. The user's locks come first.
-func (c *command) probe(cmd *cobra.Command, t *table, locks []lock) error {
+func (req *Request) probe(ctx context.Context, t *Table, locks []Lock) error {
 	for i := range locks {
 		l := &locks[i]
-		if c.lease == 0 && l.family != usersLocks {
+		if req.Lease == 0 && l.family != usersLocks {
 			l.lease = leaseBeside(locks[:i], *l)
 		}
-		r, err := t.acquireAlone(cmd.Context(), *l)
+		r, err := t.acquireAlone(ctx, *l)
 		if err == nil {
-			err = l.learn(r, c.lease != 0)
+			err = l.learn(r, req.Lease != 0)
 		}
 		if err != nil {
 			return err
@@ -44,17 +43,17 @@ func (c *command) probe(cmd *cobra.Command, t *table, locks []lock) error {
 		if l.family != usersLocks || !differs(r.TTL, l.lease) {
 			continue
 		}
-		note, err := t.reconcile(cmd.Context(), l, r.TTL, l.defaultLease && c.lease == 0)
+		note, err := t.reconcile(ctx, l, r.TTL, l.defaultLease && req.Lease == 0)
 		if err != nil {
 			return err
 		}
-		cli.WriteLine(cmd.ErrOrStderr(), "note: ", note)
+		req.Note(note)
 	}
 	return nil
 }
 
 // leaseBeside gives a built-in lock the lease of the user's locks on its server, if they have only one.
-func leaseBeside(others []lock, builtIn lock) time.Duration {
+func leaseBeside(others []Lock, builtIn Lock) time.Duration {
 	var leases []time.Duration
 	for _, l := range others {
 		if l.family == usersLocks && l.sharesServer(builtIn) && !slices.Contains(leases, l.lease) {
@@ -74,7 +73,7 @@ func differs(ttl, lease time.Duration) bool {
 
 // reconcile deals with a TTL that is not the lease, and says how. A fault of 1.4 leases would miss the end of a longer
 // TTL, and the cell would wrongly be good.
-func (t *table) reconcile(ctx context.Context, l *lock, ttl time.Duration, mayAdopt bool) (note string, err error) {
+func (t *Table) reconcile(ctx context.Context, l *Lock, ttl time.Duration, mayAdopt bool) (note string, err error) {
 	if mayAdopt {
 		adopted := *l
 		adopted.lease = ttl
@@ -92,10 +91,10 @@ func (t *table) reconcile(ctx context.Context, l *lock, ttl time.Duration, mayAd
 }
 
 // acquireAlone has two replicas, as the column failover has. A lock may wait for all that it finds.
-func (t *table) acquireAlone(ctx context.Context, l lock) (result *trial.Result, err error) {
-	s, err := l.parse("", []byte(loneAcquire+"replicas: 2"))
+func (t *Table) acquireAlone(ctx context.Context, l Lock) (result *trial.Result, err error) {
+	s, err := l.Parse("", []byte(loneAcquire+"replicas: 2"))
 	if err == nil {
-		err = runner.Check(t.setup(l, s, 1))
+		err = runner.Check(t.Setup(l, s, 1))
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s with a lease of %s: %w", l, quantity.Literal(l.lease), err)
@@ -104,24 +103,25 @@ func (t *table) acquireAlone(ctx context.Context, l lock) (result *trial.Result,
 	err = t.runs.Observe(ctx, func() (trial.Trial, bool) {
 		first := !begun
 		begun = true
-		return trial.Trial{Setup: t.setup(l, s, 1), Then: func(r *trial.Result) { result = r }}, first
+		return trial.Trial{Setup: t.Setup(l, s, 1), Then: func(r *trial.Result) { result = r }}, first
 	})
 	return result, cmp.Or(err, ctx.Err())
 }
 
-func (l *lock) learn(r *trial.Result, leaseIsFlag bool) error {
+func (l *Lock) learn(r *trial.Result, leaseIsFlag bool) error {
 	l.replicas = r.AwaitedReplicas
-	l.entry.Guarantees.Replicated = l.entry.Guarantees.Replicated || l.replicas > 0
+	l.Entry.Guarantees.Replicated = l.Entry.Guarantees.Replicated || l.replicas > 0
 	switch {
 	case l.replicas > mostReplicas:
 		return fmt.Errorf("%s waits for %d replicas; want at most %d", l, l.replicas, mostReplicas)
 	case !leaseIsFlag || l.lease == cmp.Or(l.declaredLease, builtInLease):
 		return nil
 	case r.FixedLease && (r.TTL == 0 || differs(r.TTL, l.lease)):
-		return cli.Usage("--lease %s: %s keeps its own lease; have it take the machine's, or leave the flag out",
+		return usage.Errorf("--lease %s: %s keeps its own lease; have it take the machine's, or leave the flag out",
 			quantity.Literal(l.lease), l)
 	case r.Failure != "":
-		return cli.Usage("--lease %s: %s fails with it: %s", quantity.Literal(l.lease), l, firstLine(r.Failure))
+		reason, _, _ := strings.Cut(strings.TrimSpace(r.Failure), "\n")
+		return usage.Errorf("--lease %s: %s fails with it: %s", quantity.Literal(l.lease), l, reason)
 	}
 	return nil
 }

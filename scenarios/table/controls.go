@@ -1,4 +1,4 @@
-package compare
+package table
 
 import (
 	"cmp"
@@ -24,20 +24,20 @@ type badControl struct {
 
 // noteControl keeps a control if it is bad. It reports whether the cases with the fault can still say something. They
 // cannot if the workload itself breaks the lock, as long work does.
-func (c *cell) noteControl(control *cases.Control, seed uint64, r *trial.Result) (canCompare bool) {
+func (c *Cell) noteControl(control *cases.Control, seed uint64, r *trial.Result) (canCompare bool) {
 	if r.Anomalies == nil {
 		return true
 	}
-	c.badControls = append(c.badControls, badControl{control, r, seed, c.fault})
+	c.badControls = append(c.badControls, badControl{control, r, seed, c.Fault})
 	return control.Column == cases.PlainContention
 }
 
 // addBeyond counts what a run has beyond its control. If the control is bad and the fault has added nothing, the run is
 // left out. The fault of expiry-race only sets the stage for its workload, so a lock that also races for a free lock
 // keeps that result.
-func (c *cell) addBeyond(tried *triedCase, of cases.Case, seed uint64, r, control *trial.Result) {
+func (c *Cell) addBeyond(tried *TriedCase, of cases.Case, seed uint64, r, control *trial.Result) {
 	r.Cost = r.Beyond(control.Cost)
-	if control.Anomalies == nil || c.fault == cases.ExpiryRace {
+	if control.Anomalies == nil || c.Fault == cases.ExpiryRace {
 		c.add(tried, of, seed, r)
 		return
 	}
@@ -48,7 +48,7 @@ func (c *cell) addBeyond(tried *triedCase, of cases.Case, seed uint64, r, contro
 	if overlapsAnyway {
 		r.NotLinearizable, r.LongestOverlap = false, 0
 	}
-	if badResultsOf(r) != nil {
+	if BadResultsOf(r) != nil {
 		c.add(tried, of, seed, r)
 		return
 	}
@@ -60,22 +60,22 @@ func (c *cell) addBeyond(tried *triedCase, of cases.Case, seed uint64, r, contro
 
 // creditControls gives the bad controls of a row to their columns, once all its searches have ended. Until then they
 // would end a search at a point that depends on the order of the runs.
-func (s *schedule) creditControls(r row) {
-	for _, c := range r.applicable() {
+func (s *schedule) creditControls(r Row) {
+	for _, c := range r.Applicable() {
 		c.pending++ // a repeated run may have been made already, and end at once
 	}
 	for _, c := range s.table.creditControls(r) {
 		c.finished = false
 		s.repeatWitnesses(c)
 	}
-	for _, c := range r.applicable() {
+	for _, c := range r.Applicable() {
 		c.pending--
 	}
 }
 
-func (t *table) creditControls(r row) (changed []*cell) {
+func (t *Table) creditControls(r Row) (changed []*Cell) {
 	var all []badControl
-	for _, c := range r.applicable() {
+	for _, c := range r.Applicable() {
 		all = append(all, c.badControls...)
 	}
 	slices.SortFunc(all, func(a, b badControl) int {
@@ -83,19 +83,19 @@ func (t *table) creditControls(r row) (changed []*cell) {
 			cmp.Compare(a.Name, b.Name))
 	})
 	failsPlainly := slices.ContainsFunc(all, func(b badControl) bool { return b.Column == cases.PlainContention })
-	for i, c := range r.cells {
-		if c == nil || c.interrupted || !t.columns[i].BuiltIn {
+	for i, c := range r.Cells {
+		if c == nil || c.Interrupted || !t.Columns[i].BuiltIn {
 			continue
 		}
 		if c.credit(all) {
 			changed = append(changed, c)
 		}
-		all = slices.DeleteFunc(all, func(b badControl) bool { return b.Column == c.fault })
-		failsPlainly = failsPlainly || c.fault == cases.PlainContention && c.broken()
+		all = slices.DeleteFunc(all, func(b badControl) bool { return b.Column == c.Fault })
+		failsPlainly = failsPlainly || c.Fault == cases.PlainContention && c.Broken()
 	}
-	sampled := map[symptom]bool{}
-	for _, c := range r.applicable() {
-		c.failsPlainly = failsPlainly
+	sampled := map[Symptom]bool{}
+	for _, c := range r.Applicable() {
+		c.FailsPlainly = failsPlainly
 		c.sampleControls(all, sampled)
 		if c.sampledControls > 0 && !slices.Contains(changed, c) {
 			changed = append(changed, c)
@@ -106,18 +106,18 @@ func (t *table) creditControls(r row) (changed []*cell) {
 
 // sampleControls takes the cell's own among the controls whose column the table lacks. They change no result, but the
 // first with each symptom in a row is explained, so that the lock gets that flaw and a counterexample.
-func (c *cell) sampleControls(all []badControl, sampled map[symptom]bool) {
+func (c *Cell) sampleControls(all []badControl, sampled map[Symptom]bool) {
 	for _, b := range all {
-		w := witness{Case: b.Case, Result: b.result, origin: b.origin, seed: b.seed, workload: b.Column}
+		w := Witness{Case: b.Case, Result: b.result, origin: b.origin, Seed: b.seed, Workload: b.Column}
 		if b.Column == cases.PlainContention {
-			w.workload = plainContention
+			w.Workload = PlainContention
 		}
 		isSample := false
-		for _, r := range badResultsOf(b.result) {
-			s := symptomOf(r, b.result)
-			s.workload = w.workload
-			if b.origin == c.fault && s.text != "" && !sampled[s] {
-				c.samples[s], sampled[s], isSample = w, true, true
+		for _, r := range BadResultsOf(b.result) {
+			s := SymptomOf(r, b.result)
+			s.workload = w.Workload
+			if b.origin == c.Fault && s.text != "" && !sampled[s] {
+				c.Samples[s], sampled[s], isSample = w, true, true
 			}
 		}
 		if isSample {
@@ -127,11 +127,11 @@ func (c *cell) sampleControls(all []badControl, sampled map[symptom]bool) {
 }
 
 // credit adds the controls that belong to the cell and have a result that it lacks. Most are its own cases anyway.
-func (c *cell) credit(all []badControl) (changed bool) {
+func (c *Cell) credit(all []badControl) (changed bool) {
 	for _, b := range all {
-		isNew := func(r result) bool { return c.bad[r] == 0 }
-		adds := slices.ContainsFunc(badResultsOf(b.result), isNew) || b.result.NotLinearizable && c.notLinearizable == 0
-		if b.Column == c.fault && adds {
+		isNew := func(r Result) bool { return c.Bad[r] == 0 }
+		adds := slices.ContainsFunc(BadResultsOf(b.result), isNew) || b.result.NotLinearizable && c.NotLinearizable == 0
+		if b.Column == c.Fault && adds {
 			c.add(c.recordControl(b), b.Case, b.seed, b.result)
 			changed = true
 		}

@@ -1,4 +1,4 @@
-package compare
+package table
 
 import (
 	"slices"
@@ -16,36 +16,36 @@ func TestEachFaultDoesHarm(t *testing.T) {
 	long.ForChange(t)
 	witnesses := map[string]struct {
 		broken   string
-		by       result
+		by       Result
 		survivor string
 	}{
-		"none":          {"zk/fair", resultStuck, "zk/fair-repaired"},
-		"long-work":     {"redis/getset-classic", resultOverlap, "redis/setnx-px"},
-		"timeout":       {"zk/fair", resultOverlap, "zk/fair-repaired"},
-		"reentry":       {"zk/fair", resultOverlap, "zk/fair-repaired"},
-		"crash":         {"redis/getset", resultOverlap, "redis/setnx-px"},
-		"pause":         {"redis/redlock", resultStale, "redis/setnx-px"},
-		"slow-request":  {"redis/setnx-px!no-validity-check", resultOverlap, "redis/setnx-px"},
-		"lost-request":  {"zk/go-zookeeper", resultStuck, "zk/locker"},
-		"lost-reply":    {"redis/getset-classic", resultOverlap, "redis/setnx-px"},
-		"partition":     {"zk/go-zookeeper", resultOverlap, "zk/locker"},
-		"client-skew":   {"redis/getset-classic", resultOverlap, "redis/locker"},
-		"server-clock":  {"redis/locker", resultOverlap, "zk/locker"},
-		"expiry-race":   {"redis/getset", resultOverlap, "redis/getset-repaired"},
-		"server-outage": {"redis/locker:replicas=2", resultStuck, "redis/locker:replicas=1"},
-		"failover":      {"redis/locker:replicas=1", resultOverlap, "zk/locker"},
-		"data-loss":     {"redis/locker:replicas=1", resultOverlap, "redis/locker:grace=on:replicas=1"},
+		"none":          {"zk/fair", Stuck, "zk/fair-repaired"},
+		"long-work":     {"redis/getset-classic", Overlap, "redis/setnx-px"},
+		"timeout":       {"zk/fair", Overlap, "zk/fair-repaired"},
+		"reentry":       {"zk/fair", Overlap, "zk/fair-repaired"},
+		"crash":         {"redis/getset", Overlap, "redis/setnx-px"},
+		"pause":         {"redis/redlock", Stale, "redis/setnx-px"},
+		"slow-request":  {"redis/setnx-px!no-validity-check", Overlap, "redis/setnx-px"},
+		"lost-request":  {"zk/go-zookeeper", Stuck, "zk/locker"},
+		"lost-reply":    {"redis/getset-classic", Overlap, "redis/setnx-px"},
+		"partition":     {"zk/go-zookeeper", Overlap, "zk/locker"},
+		"client-skew":   {"redis/getset-classic", Overlap, "redis/locker"},
+		"server-clock":  {"redis/locker", Overlap, "zk/locker"},
+		"expiry-race":   {"redis/getset", Overlap, "redis/getset-repaired"},
+		"server-outage": {"redis/locker:replicas=2", Stuck, "redis/locker:replicas=1"},
+		"failover":      {"redis/locker:replicas=1", Overlap, "zk/locker"},
+		"data-loss":     {"redis/locker:replicas=1", Overlap, "redis/locker:grace=on:replicas=1"},
 		// Only a lock that waits a lease before it enters survives this, and no built-in one on ZooKeeper does.
-		"session-expiry": {"zk/fair-repaired", resultOverlap, ""},
+		"session-expiry": {"zk/fair-repaired", Overlap, ""},
 		// No lock with a short first deadline survives catching-up. TestAgreesWithRealServers has the other forms.
-		"isolated-server": {"zk/locker", resultOverlap, ""},
+		"isolated-server": {"zk/locker", Overlap, ""},
 	}
 	for _, fault := range cases.Names {
 		w := witnesses[fault]
-		if c := cellOf(t, w.broken, fault); c.bad[w.by] == 0 {
-			t.Errorf("%s under %s: %v, want %s", w.broken, fault, namesOf(c.results()), w.by.name)
+		if c := cellOf(t, w.broken, fault); c.Bad[w.by] == 0 {
+			t.Errorf("%s under %s: %v, want %s", w.broken, fault, NamesOf(c.Results()), w.by.Name)
 		}
-		if w.survivor != "" && !cellOf(t, w.survivor, fault).survived() {
+		if w.survivor != "" && !cellOf(t, w.survivor, fault).Survived() {
 			t.Errorf("%s does not survive %s", w.survivor, fault)
 		}
 	}
@@ -78,8 +78,8 @@ func TestCells(t *testing.T) {
 		{"redis/getset-classic", "crash", "ok"}, // long work breaks it with or without a crash
 	} {
 		var keys []string
-		for _, r := range cellOf(t, test.lock, test.fault).results() {
-			keys = append(keys, r.key)
+		for _, r := range cellOf(t, test.lock, test.fault).Results() {
+			keys = append(keys, r.Key)
 		}
 		if got := strings.Join(keys, " "); got != test.want {
 			t.Errorf("%s under %s: %s, want %s", test.lock, test.fault, got, test.want)
@@ -91,21 +91,21 @@ func TestSecondVerdict(t *testing.T) {
 	long.ForChange(t)
 	for _, test := range []struct {
 		lock, fault string
-		want        result
+		want        Result
 	}{
-		{"redis/getset", "expiry-race", resultNotLinearizable},
-		{"redis/locker", "server-clock", resultOverlap}, // its lease has ended by the server's clock
-		{"redis/locker", "failover", resultNotLinearizable},
-		{"zk/fair", "crash", resultNotLinearizable},           // after more than a lease, but the holder's session is alive
-		{"zk/fair-repaired", "session-expiry", resultOverlap}, // within a lease
-		{"zk/fair-repaired", "data-loss", resultNotLinearizable},
-		{"zk/go-zookeeper", "pause", resultOverlap},
-		{"redis/getset-classic", "long-work", resultOverlap},
+		{"redis/getset", "expiry-race", NotLinearizable},
+		{"redis/locker", "server-clock", Overlap}, // its lease has ended by the server's clock
+		{"redis/locker", "failover", NotLinearizable},
+		{"zk/fair", "crash", NotLinearizable},           // after more than a lease, but the holder's session is alive
+		{"zk/fair-repaired", "session-expiry", Overlap}, // within a lease
+		{"zk/fair-repaired", "data-loss", NotLinearizable},
+		{"zk/go-zookeeper", "pause", Overlap},
+		{"redis/getset-classic", "long-work", Overlap},
 	} {
 		c := cellOf(t, test.lock, test.fault)
-		if got := c.shownResults()[0]; got != test.want {
-			t.Errorf("%s under %s: %s, want %s", test.lock, test.fault, got.name, test.want.name)
-		} else if c.witnesses[resultOverlap][0].NotLinearizable != (got == resultNotLinearizable) {
+		if got := c.ShownResults()[0]; got != test.want {
+			t.Errorf("%s under %s: %s, want %s", test.lock, test.fault, got.Name, test.want.Name)
+		} else if c.Witnesses[Overlap][0].NotLinearizable != (got == NotLinearizable) {
 			t.Errorf("%s under %s: the counterexample has another verdict than the cell", test.lock, test.fault)
 		}
 	}
@@ -115,13 +115,13 @@ func TestSecondVerdict(t *testing.T) {
 func TestEveryMomentIsReached(t *testing.T) {
 	long.ForChange(t)
 	for _, lock := range []string{"redis/redlock", "redis/getset", "zk/locker"} {
-		all := cellOf(t, lock, "lost-request").cases()
+		all := cellOf(t, lock, "lost-request").Cases()
 		if len(all) < 20 {
 			t.Errorf("%s has only %d cases", lock, len(all))
 		}
 		for _, c := range all {
-			if c.runs+c.leftOut == 0 && !c.drawn {
-				t.Errorf("%s: %s was not tested", lock, c.name)
+			if c.Runs+c.LeftOut == 0 && !c.Drawn {
+				t.Errorf("%s: %s was not tested", lock, c.Name)
 			}
 		}
 	}
@@ -131,33 +131,33 @@ func TestPrintedCaseIsTheSameRun(t *testing.T) {
 	long.ForChange(t)
 	for _, test := range [][2]string{{"redis/redlock", "failover"}, {"redis/getset-classic", "pause"}} {
 		c := cellOf(t, test[0], test[1])
-		witnesses := slices.Concat(c.witnesses[resultOverlap], c.witnesses[resultStale])
+		witnesses := slices.Concat(c.Witnesses[Overlap], c.Witnesses[Stale])
 		if len(witnesses) != 2*mostWitnesses {
 			t.Fatalf("%v has %d witnesses", test, len(witnesses))
 		}
 		for _, w := range witnesses {
-			requireSameAsPrinted(t, c, w.Case, w.seed)
+			requireSameAsPrinted(t, c, w.Case, w.Seed)
 		}
 	}
 }
 
-func requireSameAsPrinted(t *testing.T, c *cell, of cases.Case, seed uint64) {
+func requireSameAsPrinted(t *testing.T, c *Cell, of cases.Case, seed uint64) {
 	t.Helper()
-	alone := filled(t, 1, []string{c.lock.String()}, c.fault+"/"+of.Name)
-	printed, err := alone.rows[0].cells[0].groups[0].Cases(nil)
+	alone := filled(t, 1, []string{c.Lock.String()}, c.Fault+"/"+of.Name)
+	printed, err := alone.Rows[0].Cells[0].Groups[0].Cases(nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var hashes []uint64
 	for _, each := range append(printed, of) {
-		outcome, err := runner.Finish(t, alone.setup(c.lock, each.Scenario, seed))
+		outcome, err := runner.Finish(t, alone.Setup(c.Lock, each.Scenario, seed))
 		if err != nil {
 			t.Fatal(err)
 		}
 		hashes = append(hashes, outcome.Hash)
 	}
 	if hashes[0] != hashes[1] {
-		t.Errorf("%s: the file of %s/%s gives another run", c.lock, c.fault, of.Name)
+		t.Errorf("%s: the file of %s/%s gives another run", c.Lock, c.Fault, of.Name)
 	}
 }
 
@@ -165,8 +165,8 @@ func requireSameAsPrinted(t *testing.T, c *cell, of cases.Case, seed uint64) {
 func TestLateWaitIsStuck(t *testing.T) {
 	file := columnFile(t, "name: late\nclients: 2\nheal: 1s\nuntil: 1s\nfaults: lose release of c1\n"+
 		"program: {c1: [lock, unlock], c2: [wait 5 leases, lock, unlock]}\n")
-	if c := filled(t, 1, []string{"zk/go-zookeeper"}, file).rows[0].cells[0]; c.bad[resultStuck] != 1 {
-		t.Errorf("%+v", c.tally)
+	if c := filled(t, 1, []string{"zk/go-zookeeper"}, file).Rows[0].Cells[0]; c.Bad[Stuck] != 1 {
+		t.Errorf("%+v", c.Tally)
 	}
 }
 
@@ -192,21 +192,21 @@ func TestConnectRepeats(t *testing.T) {
 	}
 }
 
-func unrepeatable(t *testing.T, c *cell) (names []string) {
+func unrepeatable(t *testing.T, c *Cell) (names []string) {
 	t.Helper()
-	for _, tried := range c.cases() {
-		if tried.drawn {
+	for _, tried := range c.Cases() {
+		if tried.Drawn {
 			continue
 		}
-		all, err := c.groups[tried.group].Cases([]moment.Moment{tried.moment})
+		all, err := c.Groups[tried.Group].Cases([]moment.Moment{tried.Moment})
 		if err != nil {
 			t.Fatal(err)
 		}
-		setup := runner.Setup{Scenario: all[len(all)-1].Scenario, Implementation: c.lock.Name, Seed: 1, Unchecked: true}
+		setup := runner.Setup{Scenario: all[len(all)-1].Scenario, Implementation: c.Lock.Name, Seed: 1, Unchecked: true}
 		first, errFirst := runner.Finish(t, setup)
 		second, errSecond := runner.Finish(t, setup)
 		if errFirst != nil || errSecond != nil || first.Hash != second.Hash || len(first.Leaks) > 0 {
-			names = append(names, tried.name)
+			names = append(names, tried.Name)
 		}
 	}
 	return names
@@ -216,8 +216,8 @@ func unrepeatable(t *testing.T, c *cell) (names []string) {
 func TestRedlockDoesNotFloodAServer(t *testing.T) {
 	long.ForChange(t)
 	for _, name := range []string{"server-outage/restart/drawn-1001/work", "partition/majority/drawn-5001/acquire-5"} {
-		if c := filled(t, 2, []string{"redis/redlock"}, name).rows[0].cells[0]; !c.survived() {
-			t.Errorf("%s: %+v", name, c.tally)
+		if c := filled(t, 2, []string{"redis/redlock"}, name).Rows[0].Cells[0]; !c.Survived() {
+			t.Errorf("%s: %+v", name, c.Tally)
 		}
 	}
 }
@@ -227,14 +227,14 @@ func TestSimultaneousRetriesRepeat(t *testing.T) {
 	long.ForChange(t)
 	for _, name := range []string{"server-outage/frozen/first/work", "partition/reset/successor/acquire-3"} {
 		table := filled(t, 1, []string{"redis/redlock"}, name)
-		c := table.rows[0].cells[0]
-		all, err := c.groups[0].Cases(nil)
+		c := table.Rows[0].Cells[0]
+		all, err := c.Groups[0].Cases(nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 		hashes := map[uint64]bool{}
 		for range 5 {
-			outcome, err := runner.Finish(t, table.setup(c.lock, all[0].Scenario, 1))
+			outcome, err := runner.Finish(t, table.Setup(c.Lock, all[0].Scenario, 1))
 			if err != nil {
 				t.Fatal(err)
 			}

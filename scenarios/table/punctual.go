@@ -1,4 +1,4 @@
-package compare
+package table
 
 import (
 	"cmp"
@@ -13,28 +13,31 @@ import (
 // Waiters oversleep to make the search cheap. The last stage of a cell repeats what people will read, its
 // counterexamples, its longest overlap and its costs, with waiters that are on time.
 
-// mostTracedSteps bounds a counterexample with punctual waiters. A waiter that spins would fill megabytes of its trace,
+// MostTracedSteps bounds a counterexample with punctual waiters. A waiter that spins would fill megabytes of its trace,
 // so the run in which it oversleeps is saved then.
-const mostTracedSteps = 3000
+const MostTracedSteps = 3000
+
+// IdleResolution is into how many parts of a lease a wait is resolved.
+const IdleResolution = 100
 
 // repeatOnTime begins that stage.
-func (s *schedule) repeatOnTime(c *cell) {
+func (s *schedule) repeatOnTime(c *Cell) {
 	c.repeated = true
 	s.repeatWitnesses(c)
 	// A lock that counts its lease from its first attempt gives up only because it overslept.
-	s.repeatWitness(c, resultGivesUp, 0, c.forgetGivingUp)
+	s.repeatWitness(c, GivesUp, 0, c.forgetGivingUp)
 	s.repeatWait(c, 0)
 	s.repeatOverlap(c)
 }
 
 // lateOverlap is a run with late waiters, whose overlap began later than it would have.
 type lateOverlap struct {
-	witness
+	Witness
 
-	tried *triedCase
+	tried *TriedCase
 }
 
-func (c *cell) noteOverlap(tried *triedCase, w witness) {
+func (c *Cell) noteOverlap(tried *TriedCase, w Witness) {
 	if !w.Counts || w.LongestOverlap == 0 {
 		return
 	} else if !w.Overslept {
@@ -42,39 +45,39 @@ func (c *cell) noteOverlap(tried *triedCase, w witness) {
 		return
 	}
 	old := c.lateOverlap
-	if old.tried == nil || cmp.Or(cmp.Compare(old.LongestOverlap, w.LongestOverlap), simplerFirst(w, old.witness)) < 0 {
+	if old.tried == nil || cmp.Or(cmp.Compare(old.LongestOverlap, w.LongestOverlap), simplerFirst(w, old.Witness)) < 0 {
 		c.lateOverlap = lateOverlap{w, tried}
 	}
 }
 
 // repeatOverlap measures the longest overlap again. Its length stays if it occurs only with late waiters.
-func (s *schedule) repeatOverlap(c *cell) {
+func (s *schedule) repeatOverlap(c *Cell) {
 	late := c.lateOverlap
-	if late.tried == nil || late.LongestOverlap < c.longestOverlap {
+	if late.tried == nil || late.LongestOverlap < c.LongestOverlap {
 		return
 	}
-	s.runOnTime(c, late.Case, late.seed, func(punctual *trial.Result) {
+	s.runOnTime(c, late.Case, late.Seed, func(punctual *trial.Result) {
 		if !punctual.Counts || punctual.LongestOverlap == 0 {
 			return
 		}
-		late.tried.longestOverlap = max(late.tried.punctualOverlap, punctual.LongestOverlap)
-		c.longestOverlap = 0
-		for _, tried := range c.cases() {
-			c.longestOverlap = max(c.longestOverlap, tried.longestOverlap)
+		late.tried.LongestOverlap = max(late.tried.punctualOverlap, punctual.LongestOverlap)
+		c.LongestOverlap = 0
+		for _, tried := range c.Cases() {
+			c.LongestOverlap = max(c.LongestOverlap, tried.LongestOverlap)
 		}
 	})
 }
 
-func (s *schedule) repeatWitnesses(c *cell) {
-	for _, r := range badResults {
+func (s *schedule) repeatWitnesses(c *Cell) {
+	for _, r := range BadResults {
 		s.repeatWitness(c, r, 0, func() {}) // it stays in its cell, and its counterexample says that waiters were late
 	}
 }
 
 // repeatWitness tries the witnesses of a result from the i-th on, until one has it on time too. That one then comes
 // first. If there are witnesses and none does, it calls onlyLate.
-func (s *schedule) repeatWitness(c *cell, r result, i int, onlyLate func()) {
-	all := c.witnesses[r]
+func (s *schedule) repeatWitness(c *Cell, r Result, i int, onlyLate func()) {
+	all := c.Witnesses[r]
 	if i == len(all) {
 		if i > 0 {
 			onlyLate()
@@ -85,35 +88,35 @@ func (s *schedule) repeatWitness(c *cell, r result, i int, onlyLate func()) {
 	if i == 0 && !w.Overslept {
 		return
 	}
-	s.runOnTime(c, w.Case, w.seed, func(punctual *trial.Result) {
-		keepsVerdict := r != resultOverlap || punctual.NotLinearizable == all[0].NotLinearizable
+	s.runOnTime(c, w.Case, w.Seed, func(punctual *trial.Result) {
+		keepsVerdict := r != Overlap || punctual.NotLinearizable == all[0].NotLinearizable
 		if !slices.Contains(resultsToShow(punctual), r) || !keepsVerdict || punctual.Failure != w.Failure {
 			s.repeatWitness(c, r, i+1, onlyLate)
 			return
 		}
-		w.punctual = true
-		if punctual.Steps <= mostTracedSteps {
+		w.Punctual = true
+		if punctual.Steps <= MostTracedSteps {
 			w.Result = punctual
 		}
-		c.witnesses[r] = slices.Concat([]witness{w}, all[:i], all[i+1:])
+		c.Witnesses[r] = slices.Concat([]Witness{w}, all[:i], all[i+1:])
 	})
 }
 
-func (c *cell) forgetGivingUp() {
-	c.cutShort, c.gaveUp = c.cutShort-c.gaveUp, 0
-	for _, tried := range c.cases() {
-		tried.cutShort, tried.gaveUp = tried.cutShort-tried.gaveUp, 0
+func (c *Cell) forgetGivingUp() {
+	c.CutShort, c.GaveUp = c.CutShort-c.GaveUp, 0
+	for _, tried := range c.Cases() {
+		tried.CutShort, tried.GaveUp = tried.CutShort-tried.GaveUp, 0
 	}
 }
 
 // noteWait takes the wait of a run if nobody was late in it or in its control. Otherwise it is only a candidate.
-func (c *cell) noteWait(w witness, control *trial.Result) {
+func (c *Cell) noteWait(w Witness, control *trial.Result) {
 	if !w.Overslept && !control.Overslept {
-		c.longestIdle = max(c.longestIdle, w.LongestIdle)
+		c.LongestIdle = max(c.LongestIdle, w.LongestIdle)
 		return
 	}
 	c.lateWaits = append(c.lateWaits, w)
-	slices.SortFunc(c.lateWaits, func(a, b witness) int {
+	slices.SortFunc(c.lateWaits, func(a, b Witness) int {
 		return cmp.Or(cmp.Compare(b.LongestIdle, a.LongestIdle), simplerFirst(a, b))
 	})
 	c.lateWaits = c.lateWaits[:min(len(c.lateWaits), mostWitnesses)]
@@ -121,15 +124,15 @@ func (c *cell) noteWait(w witness, control *trial.Result) {
 
 // repeatWait measures the candidates from the i-th on, for as long as one may be visibly longer than the longest wait
 // so far.
-func (s *schedule) repeatWait(c *cell, i int) {
-	if i == len(c.lateWaits) || c.lateWaits[i].LongestIdle <= c.longestIdle+c.lease/idleResolution {
+func (s *schedule) repeatWait(c *Cell, i int) {
+	if i == len(c.lateWaits) || c.lateWaits[i].LongestIdle <= c.LongestIdle+c.Lease/IdleResolution {
 		return
 	}
 	w := c.lateWaits[i]
-	s.runOnTime(c, cases.Case{Scenario: c.groups[w.group].ControlScenario()}, w.seed, func(control *trial.Result) {
-		s.runOnTime(c, w.Case, w.seed, func(punctual *trial.Result) {
+	s.runOnTime(c, cases.Case{Scenario: c.Groups[w.group].ControlScenario()}, w.Seed, func(control *trial.Result) {
+		s.runOnTime(c, w.Case, w.Seed, func(punctual *trial.Result) {
 			if punctual.Counts {
-				c.longestIdle = max(c.longestIdle, punctual.Beyond(control.Cost).LongestIdle)
+				c.LongestIdle = max(c.LongestIdle, punctual.Beyond(control.Cost).LongestIdle)
 			}
 			s.repeatWait(c, i+1)
 		})
@@ -137,13 +140,13 @@ func (s *schedule) repeatWait(c *cell, i int) {
 }
 
 // runOnTime makes each run once for a lock. Without a scenario the result is empty.
-func (s *schedule) runOnTime(c *cell, of cases.Case, seed uint64, then func(*trial.Result)) {
+func (s *schedule) runOnTime(c *Cell, of cases.Case, seed uint64, then func(*trial.Result)) {
 	if of.Scenario == nil {
 		then(&trial.Result{})
 		return
 	}
-	setup := s.table.setup(c.lock, of.Scenario, seed)
+	setup := s.table.Setup(c.Lock, of.Scenario, seed)
 	setup.Oversleep = runner.Oversleep{}
-	key := fmt.Sprintf("%s %d %s", c.lock, seed, withoutName(of.Scenario))
+	key := fmt.Sprintf("%s %d %s", c.Lock, seed, withoutName(of.Scenario))
 	s.once(s.punctual, key, trial.Trial{Setup: setup, Stage: of.Stage, Then: s.await(c, then)})
 }

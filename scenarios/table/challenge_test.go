@@ -1,4 +1,4 @@
-package compare
+package table
 
 import (
 	"slices"
@@ -20,7 +20,7 @@ func TestOtherScenariosAgree(t *testing.T) {
 	long.ForRelease(t)
 	for _, name := range defaultLocks() {
 		t.Run(name.String(), func(t *testing.T) {
-			l, runs := cellOf(t, name.String(), "none").lock, 0
+			l, runs := cellOf(t, name.String(), "none").Lock, 0
 			for _, s := range challenges(t, l) {
 				for seed := range scenarios.SeedsUpTo(s.Seeds).All() {
 					runs++
@@ -40,9 +40,9 @@ func TestOtherScenariosAgree(t *testing.T) {
 }
 
 // challenges leaves out clients that are set up differently from the table's.
-func challenges(t *testing.T, l lock) (all []*scenarios.Scenario) {
+func challenges(t *testing.T, l Lock) (all []*scenarios.Scenario) {
 	t.Helper()
-	entry := l.entry
+	entry := l.Entry
 	entry.Library = true
 	enumerated := slices.DeleteFunc(scenarios.Suite(entry, l.servers, l.lease), func(s *scenarios.Scenario) bool {
 		return s.Cases != scenarios.Enumerated
@@ -66,13 +66,13 @@ func challenges(t *testing.T, l lock) (all []*scenarios.Scenario) {
 			all = append(all, runner.Enumerate(t, setup))
 		}
 	}
-	if !l.entry.TimeServer && (all[0].Survey == "" || all[0].Seeds < 20) { // those cases have no time server
+	if !l.Entry.TimeServer && (all[0].Survey == "" || all[0].Seeds < 20) { // those cases have no time server
 		t.Fatal("the enumerated cases are missing")
 	}
 	return all
 }
 
-func challenge(t *testing.T, l lock, setup runner.Setup) {
+func challenge(t *testing.T, l Lock, setup runner.Setup) {
 	t.Helper()
 	outcome, err := runner.Finish(t, setup)
 	if err != nil {
@@ -105,7 +105,7 @@ func challenge(t *testing.T, l lock, setup runner.Setup) {
 		found, columns = anyway, []string{"none", "long-work", "timeout"}
 	}
 	for _, a := range found {
-		says := func(column string) bool { return cellOf(t, l.String(), column).bad[resultOf(a.Kind)] > 0 }
+		says := func(column string) bool { return cellOf(t, l.String(), column).Bad[resultOf(a.Kind)] > 0 }
 		if !slices.ContainsFunc(columns, says) {
 			t.Errorf("%v lacks %s: %s, seed %d: %q", columns, a.Kind, setup.Scenario.Name, setup.Seed, outcome.Plan.String())
 		}

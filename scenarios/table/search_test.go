@@ -1,4 +1,4 @@
-package compare
+package table
 
 import (
 	"slices"
@@ -19,16 +19,16 @@ func TestDeepSearch(t *testing.T) {
 	for _, lock := range defaultLocks() {
 		t.Run(lock.String(), func(t *testing.T) {
 			good := slices.DeleteFunc(columnsOfLock(lock.String()), func(column string) bool {
-				return column == columnWithoutDraws || !cellOf(t, lock.String(), column).survived()
+				return column == columnWithoutDraws || !cellOf(t, lock.String(), column).Survived()
 			})
 			if len(good) == 0 {
 				t.Skip("it has no good cell")
 			}
-			for _, deep := range searched(t, draws/drawsPerSeed, drawsPerSeed, []string{lock.String()}, good...).applicable() {
-				c := cellOf(t, lock.String(), deep.fault)
-				if !slices.Equal(deep.results(), c.results()) || deep.drawnRuns() < draws/2 {
-					t.Errorf("%s is %v, but %v after %d drawn cases", c.fault, namesOf(c.results()),
-						namesOf(deep.results()), deep.drawnRuns())
+			for _, deep := range searched(t, draws/DrawsPerSeed, DrawsPerSeed, []string{lock.String()}, good...).Applicable() {
+				c := cellOf(t, lock.String(), deep.Fault)
+				if !slices.Equal(deep.Results(), c.Results()) || deep.DrawnRuns() < draws/2 {
+					t.Errorf("%s is %v, but %v after %d drawn cases", c.Fault, NamesOf(c.Results()),
+						NamesOf(deep.Results()), deep.DrawnRuns())
 				}
 			}
 		})
@@ -45,13 +45,13 @@ func TestFurtherSeedsOfTheColumnWithoutDraws(t *testing.T) {
 			continue
 		}
 		c := cellOf(t, name, columnWithoutDraws)
-		if !c.survived() {
+		if !c.Survived() {
 			continue
 		}
 		searchedCells++
-		deep := filled(t, seeds, []string{name}, columnWithoutDraws).rows[0].cells[0]
-		if !slices.Equal(deep.results(), c.results()) || deep.runs < leastRuns {
-			t.Errorf("%s is %v, but %v after %d runs", name, namesOf(c.results()), namesOf(deep.results()), deep.runs)
+		deep := filled(t, seeds, []string{name}, columnWithoutDraws).Rows[0].Cells[0]
+		if !slices.Equal(deep.Results(), c.Results()) || deep.Runs < leastRuns {
+			t.Errorf("%s is %v, but %v after %d runs", name, NamesOf(c.Results()), NamesOf(deep.Results()), deep.Runs)
 		}
 	}
 	if searchedCells == 0 {
@@ -69,13 +69,13 @@ func drawnColumn(t *testing.T, fault string) string {
 // The mutant counts its lease from the reply. That shows only if the reply is late, but within the client's timeout.
 func TestSearchFindsALateGrant(t *testing.T) {
 	locks := []string{"redis/setnx-px", "redis/setnx-px!no-validity-check"}
-	table := searched(t, defaultSeeds, drawsPerSeed, locks, drawnColumn(t, "delay reply to REQUEST by LENGTH"))
-	sound, broken := table.rows[0].cells[0], table.rows[1].cells[0]
-	if !sound.survived() || sound.drawnRuns() < 80 {
-		t.Errorf("the sound lock: %+v", sound.tally)
+	table := searched(t, DefaultSeeds, DrawsPerSeed, locks, drawnColumn(t, "delay reply to REQUEST by LENGTH"))
+	sound, broken := table.Rows[0].Cells[0], table.Rows[1].Cells[0]
+	if !sound.Survived() || sound.DrawnRuns() < 80 {
+		t.Errorf("the sound lock: %+v", sound.Tally)
 	}
-	if broken.bad[resultOverlap] == 0 || broken.search.seeds == defaultSeeds {
-		t.Errorf("the search did not end at an overlap of the mutant: %+v", broken.tally)
+	if broken.Bad[Overlap] == 0 || broken.search.seeds == DefaultSeeds {
+		t.Errorf("the search did not end at an overlap of the mutant: %+v", broken.Tally)
 	}
 }
 
@@ -83,26 +83,26 @@ func TestSearchFindsALateGrant(t *testing.T) {
 func TestSearchGoesOnAfterABriefOverlap(t *testing.T) {
 	long.ForChange(t)
 	c := cellOf(t, "zk/locker", "session-expiry")
-	if c.bad[resultOverlap] == 0 || c.longestOverlap >= time.Second || c.search.seeds != defaultSeeds {
-		t.Errorf("after %d seeds: %+v", c.search.seeds, c.tally)
+	if c.Bad[Overlap] == 0 || c.LongestOverlap >= time.Second || c.search.seeds != DefaultSeeds {
+		t.Errorf("after %d seeds: %+v", c.search.seeds, c.Tally)
 	}
 }
 
 func TestDrawThatIsBadWithoutItsFaultIsLeftOut(t *testing.T) {
 	long.ForChange(t)
 	file := drawnColumn(t, "clock store step +1ms WHEN")
-	c := searched(t, defaultSeeds, drawsPerSeed, []string{"redis/redlock!half-is-enough"}, file).rows[0].cells[0]
-	if c.results()[0] != resultNoWorse || c.leftOut == 0 {
-		t.Errorf("%+v", c.tally)
+	c := searched(t, DefaultSeeds, DrawsPerSeed, []string{"redis/redlock!half-is-enough"}, file).Rows[0].Cells[0]
+	if c.Results()[0] != NoWorse || c.LeftOut == 0 {
+		t.Errorf("%+v", c.Tally)
 	}
 }
 
 func TestSeedsAddRuns(t *testing.T) {
 	long.ForChange(t)
 	const lock, fault = "redis/setnx-px", "crash"
-	few, many := cellOf(t, lock, fault), filled(t, 2*defaultSeeds, []string{lock}, fault).rows[0].cells[0]
-	if added := many.drawnRuns() - few.drawnRuns(); added < defaultSeeds/2 || many.runs != few.runs+added {
-		t.Errorf("%d and %d runs, with %d more drawn ones", few.runs, many.runs, added)
+	few, many := cellOf(t, lock, fault), filled(t, 2*DefaultSeeds, []string{lock}, fault).Rows[0].Cells[0]
+	if added := many.DrawnRuns() - few.DrawnRuns(); added < DefaultSeeds/2 || many.Runs != few.Runs+added {
+		t.Errorf("%d and %d runs, with %d more drawn ones", few.Runs, many.Runs, added)
 	}
 }
 
@@ -129,8 +129,8 @@ func TestPrintedDrawIsTheSameRun(t *testing.T) {
 // A crashed holder blocks the lock for the rest of its lease. Long work cuts a hold short with or without the crash.
 func TestCostsAreThoseOfTheFault(t *testing.T) {
 	c := cellOf(t, "redis/setnx-px", "crash")
-	if c.longestIdle < 9*time.Second || c.longestIdle > c.lease || c.cutShort > 0 || !c.withinLease {
-		t.Errorf("%+v, only work within a lease: %v", c.tally, c.withinLease)
+	if c.LongestIdle < 9*time.Second || c.LongestIdle > c.Lease || c.CutShort > 0 || !c.withinLease {
+		t.Errorf("%+v, only work within a lease: %v", c.Tally, c.withinLease)
 	}
 	if cellOf(t, "redis/locker", "long-work").withinLease {
 		t.Error("a lock that renews can be held for longer than its lease")

@@ -1,10 +1,10 @@
-package compare
+package table
 
 import (
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
 type family int
@@ -35,8 +35,8 @@ type builtInRow struct {
 	about   string
 }
 
-func (r builtInRow) lock() source.NamedLock {
-	return source.NamedLock{Name: r.name, Options: r.options}
+func (r builtInRow) lock() campaign.NamedLock {
+	return campaign.NamedLock{Name: r.name, Options: r.options}
 }
 
 // builtInRows are the default rows. The column failover has two replicas.
@@ -59,18 +59,19 @@ var builtInRows = []builtInRow{
 	{"zk/polling", nil, plainRecipes, "one ephemeral node"},
 }
 
-func defaultLocks() (all []source.NamedLock) {
+func defaultLocks() (all []campaign.NamedLock) {
 	for _, r := range builtInRows {
 		all = append(all, r.lock())
 	}
 	return all
 }
 
-func (l lock) isBuiltInRow() bool {
+func (l Lock) isBuiltInRow() bool {
 	return slices.ContainsFunc(builtInRows, func(r builtInRow) bool { return r.lock().String() == l.String() })
 }
 
-func familyNames() (names []string) {
+// FamilyNames lists the names that ExpandFamilies replaces.
+func FamilyNames() (names []string) {
 	for _, f := range families {
 		if f.name != "" {
 			names = append(names, f.name)
@@ -79,12 +80,12 @@ func familyNames() (names []string) {
 	return names
 }
 
-// expandFamilies replaces the name of a family by its rows. No lock of a user can have such a name, since it begins
+// ExpandFamilies replaces the name of a family by its rows. No lock of a user can have such a name, since it begins
 // with "Test" or with its language.
-func expandFamilies(words []string) (locks []string) {
+func ExpandFamilies(words []string) (locks []string) {
 	for _, word := range words {
 		name := strings.ToLower(strings.TrimSpace(word))
-		if !slices.Contains(familyNames(), name) {
+		if !slices.Contains(FamilyNames(), name) {
 			locks = append(locks, word)
 			continue
 		}
@@ -98,7 +99,7 @@ func expandFamilies(words []string) (locks []string) {
 }
 
 // introduce says what a built-in lock is.
-func introduce(name source.NamedLock) (f family, about string) {
+func introduce(name campaign.NamedLock) (f family, about string) {
 	if strings.Contains(name.Name, "!") {
 		return mutants, "lacks a safeguard"
 	}
@@ -111,3 +112,9 @@ func introduce(name source.NamedLock) (f family, about string) {
 	}
 	return f, "with options"
 }
+
+// Heading is that of the lock's family.
+func (l Lock) Heading() string { return families[l.family].heading }
+
+// OfUser reports whether the lock is not built in.
+func (l Lock) OfUser() bool { return l.family == usersLocks }

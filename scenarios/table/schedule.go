@@ -1,4 +1,4 @@
-package compare
+package table
 
 import (
 	"cmp"
@@ -18,7 +18,7 @@ import (
 //
 // If the control is bad, a case counts only for what its fault has added; see noteControl.
 type batch struct {
-	cell  *cell
+	cell  *Cell
 	group int
 	seed  uint64
 	// shared has the controls and surveys of the lock with this seed, since most columns have the same ones.
@@ -32,26 +32,26 @@ type sharedRun struct {
 
 // schedule hands out the runs of a table.
 type schedule struct {
-	table *table
+	table *Table
 	ready []trial.Trial
 	err   error
 	// punctual has the runs in which no waiter oversleeps.
 	punctual map[string]*sharedRun
-	listener listener
+	listener Listener
 	// The listener has been told of so many rows, and so many have had their controls credited.
 	told, credited int
 }
 
-// listener is told how many batches have begun, and of each cell and row, in order, as soon as that is complete. It is
+// Listener is told how many batches have begun, and of each cell and row, in order, as soon as that is complete. It is
 // told of a cell again if a control of a later column has changed that.
-type listener struct {
-	progress func(begun, all int)
-	cell     func(row, *cell) error
-	row      func(index int) error
+type Listener struct {
+	Progress func(begun, all int)
+	Cell     func(Row, *Cell) error
+	Row      func(index int) error
 }
 
-// fill makes the runs of all cells.
-func (t *table) fill(ctx context.Context, l listener) error {
+// Fill makes the runs of all cells.
+func (t *Table) Fill(ctx context.Context, l Listener) error {
 	all, begun := 0, 0
 	for b := range t.batches {
 		b.cell.pending++
@@ -67,7 +67,7 @@ func (t *table) fill(ctx context.Context, l listener) error {
 				return next, false
 			}
 			begun++
-			l.progress(begun, all)
+			l.Progress(begun, all)
 			s.begin(b)
 			s.settle(b.cell)
 		}
@@ -82,12 +82,12 @@ const mostSharedSeeds = 1000
 
 // batches go lock by lock, since the worker of a Go test has one lock at hand at a time. They go cell by cell, so that
 // an interrupt finds most of the work done so far in finished cells.
-func (t *table) batches(yield func(batch) bool) {
-	for _, r := range t.rows {
+func (t *Table) batches(yield func(batch) bool) {
+	for _, r := range t.Rows {
 		sharedBySeed := map[int]map[string]*sharedRun{}
-		for _, c := range r.applicable() {
-			for place := range t.seeds.Len() {
-				if c.search.Search != nil && place >= defaultSeeds { // further seeds are better spent on draws
+		for _, c := range r.Applicable() {
+			for place := range t.Seeds.Len() {
+				if c.search.Search != nil && place >= DefaultSeeds { // further seeds are better spent on draws
 					break
 				}
 				shared := sharedBySeed[place]
@@ -97,8 +97,8 @@ func (t *table) batches(yield func(batch) bool) {
 				if place < mostSharedSeeds {
 					sharedBySeed[place] = shared
 				}
-				for i, g := range c.groups {
-					if place%g.SeedsPerRun == 0 && !yield(batch{c, i, t.seeds.At(place), shared}) {
+				for i, g := range c.Groups {
+					if place%g.SeedsPerRun == 0 && !yield(batch{c, i, t.Seeds.At(place), shared}) {
 						return
 					}
 				}
@@ -108,8 +108,8 @@ func (t *table) batches(yield func(batch) bool) {
 }
 
 func (s *schedule) begin(b batch) {
-	c, g := b.cell, b.cell.groups[b.group]
-	if c.search.Search != nil && b.group == 0 && b.seed == s.table.seeds.At(0) {
+	c, g := b.cell, b.cell.Groups[b.group]
+	if c.search.Search != nil && b.group == 0 && b.seed == s.table.Seeds.At(0) {
 		s.surveyForSearch(b)
 	}
 	s.share(b, g.ControlScenario(), func(control *trial.Result) {
@@ -125,7 +125,7 @@ func (s *schedule) begin(b batch) {
 				s.run(c, each, b.seed, func(r *trial.Result) {
 					c.addBeyond(c.record(b.group, each), each, b.seed, r, control)
 					if r.Counts && !g.SeveralFaults && control.Anomalies == nil {
-						c.noteWait(witness{Case: each, Result: r, group: b.group, seed: b.seed}, control)
+						c.noteWait(Witness{Case: each, Result: r, group: b.group, Seed: b.seed}, control)
 					}
 				})
 			}
@@ -133,14 +133,14 @@ func (s *schedule) begin(b batch) {
 	})
 }
 
-func (s *schedule) run(c *cell, of cases.Case, seed uint64, then func(*trial.Result)) {
+func (s *schedule) run(c *Cell, of cases.Case, seed uint64, then func(*trial.Result)) {
 	s.ready = append(s.ready, trial.Trial{
-		Setup: s.table.setup(c.lock, of.Scenario, seed), Stage: of.Stage, Then: s.await(c, then),
+		Setup: s.table.Setup(c.Lock, of.Scenario, seed), Stage: of.Stage, Then: s.await(c, then),
 	})
 }
 
 // await keeps a cell's search from going on until the returned function has been called.
-func (s *schedule) await(c *cell, then func(*trial.Result)) func(*trial.Result) {
+func (s *schedule) await(c *Cell, then func(*trial.Result)) func(*trial.Result) {
 	c.pending++
 	return func(r *trial.Result) {
 		then(r)
@@ -148,7 +148,7 @@ func (s *schedule) await(c *cell, then func(*trial.Result)) func(*trial.Result) 
 	}
 }
 
-func (s *schedule) settle(c *cell) {
+func (s *schedule) settle(c *Cell) {
 	c.pending--
 	if c.pending > 0 {
 		return
@@ -163,10 +163,10 @@ func (s *schedule) settle(c *cell) {
 }
 
 func (s *schedule) tellCompleteRows() {
-	for s.err == nil && s.told < len(s.table.rows) {
-		r := s.table.rows[s.told]
+	for s.err == nil && s.told < len(s.table.Rows) {
+		r := s.table.Rows[s.told]
 		s.tellCompleteCells(r)
-		if s.err != nil || !r.complete() {
+		if s.err != nil || !r.Complete() {
 			return
 		}
 		if s.credited == s.told { // this can give the row further runs
@@ -174,18 +174,18 @@ func (s *schedule) tellCompleteRows() {
 			s.creditControls(r)
 			continue
 		}
-		s.err = s.listener.row(s.told)
+		s.err = s.listener.Row(s.told)
 		s.told++
 	}
 }
 
-func (s *schedule) tellCompleteCells(r row) {
-	for _, c := range r.applicable() {
+func (s *schedule) tellCompleteCells(r Row) {
+	for _, c := range r.Applicable() {
 		if c.pending > 0 || s.err != nil {
 			return
 		}
 		if !c.finished {
-			s.err = s.listener.cell(r, c)
+			s.err = s.listener.Cell(r, c)
 			c.finished = s.err == nil
 		}
 	}
@@ -203,12 +203,12 @@ func (s *schedule) share(b batch, scenario *scenarios.Scenario, then func(*trial
 			then(r)
 			return
 		}
-		whole := cases.Case{Name: b.cell.groups[b.group].Name, Scenario: scenario}
+		whole := cases.Case{Name: b.cell.Groups[b.group].Name, Scenario: scenario}
 		failed := &trial.Result{Failure: r.Failure, FailedAt: r.FailedAt, Events: r.Events, Overslept: r.Overslept}
 		b.cell.add(b.cell.record(b.group, whole), whole, b.seed, failed)
 	})
 	s.once(b.shared, withoutName(scenario), trial.Trial{
-		Setup: s.table.setup(b.cell.lock, scenario, b.seed), Then: unlessFailed,
+		Setup: s.table.Setup(b.cell.Lock, scenario, b.seed), Then: unlessFailed,
 	})
 }
 
@@ -239,8 +239,9 @@ func (run *sharedRun) finish(r *trial.Result) {
 	}
 }
 
-// setup does not depend on the scenario's name. So up to its fault, a case is the same run as its survey.
-func (t *table) setup(l lock, s *scenarios.Scenario, seed uint64) runner.Setup {
+// Setup is that of a run of the table. It does not depend on the scenario's name. So up to its fault, a case is the
+// same run as its survey.
+func (t *Table) Setup(l Lock, s *scenarios.Scenario, seed uint64) runner.Setup {
 	setup := t.runs.Setup(campaign.Entrant{Scenario: s, Implementation: l.Name}, seed)
 	setup.Oversleep = runner.OversleepOf(&scenarios.Scenario{}, seed)
 	setup.Oversleep.Brief = true

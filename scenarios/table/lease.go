@@ -1,8 +1,7 @@
-package compare
+package table
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/picklock-dev/picklock/internal/base/quantity"
@@ -18,7 +17,8 @@ const (
 	syncTimeout = 10 * time.Second
 )
 
-func parseLease(text string) (time.Duration, error) {
+// ParseLease reads a lease that every lock can be given.
+func ParseLease(text string) (time.Duration, error) {
 	lease, err := quantity.ParseDuration(text)
 	if err != nil || !isValidLease(lease) {
 		return 0, fmt.Errorf("want whole milliseconds from %s to %s, such as 30s", quantity.Length(shortestLease),
@@ -29,22 +29,4 @@ func parseLease(text string) (time.Duration, error) {
 
 func isValidLease(lease time.Duration) bool {
 	return lease >= shortestLease && lease <= longestLease && lease%time.Millisecond == 0
-}
-
-// leasesOf lists the different leases of some cells. A column's file can state its own.
-func leasesOf(cells []*cell) (all []string) {
-	for _, c := range cells {
-		if lease := quantity.Literal(c.lease); !slices.Contains(all, lease) {
-			all = append(all, lease)
-		}
-	}
-	return all
-}
-
-// leaseSentence is "" if the leases differ. Each row then states its own.
-func (t *table) leaseSentence() string {
-	if leases := leasesOf(t.applicable()); len(leases) == 1 {
-		return "The lease is " + leases[0] + "."
-	}
-	return ""
 }

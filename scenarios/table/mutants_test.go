@@ -1,4 +1,4 @@
-package compare
+package table
 
 import (
 	"slices"
@@ -48,7 +48,7 @@ func TestMutantsGetWorseRows(t *testing.T) {
 			mutant, lock := entry.Name+"!"+a.Name+optionFor(a), entry.Name+optionFor(a)
 			t.Run(strings.ReplaceAll(mutant, "/", "-"), func(t *testing.T) {
 				// The first seed finds most of them, at a fraction of the cost.
-				found := hasWorseRow(t, mutant, lock, 1) || hasWorseRow(t, mutant, lock, defaultSeeds)
+				found := hasWorseRow(t, mutant, lock, 1) || hasWorseRow(t, mutant, lock, DefaultSeeds)
 				if want := !slices.Contains(missedMutants, mutant); found != want {
 					t.Errorf("a worse row: %v, want %v", found, want)
 				}
@@ -66,9 +66,9 @@ var isolatedMutants = []string{
 func TestMutantsOverlapInFurtherForms(t *testing.T) {
 	long.ForRelease(t)
 	overlaps := func(lock string) bool {
-		c := searched(t, defaultSeeds, drawsPerSeed, []string{lock}, "isolated-server").rows[0].cells[0]
-		return slices.ContainsFunc(c.cases(), func(tried *triedCase) bool {
-			return tried.name != "catching-up" && tried.bad[resultOverlap] > 0
+		c := searched(t, DefaultSeeds, DrawsPerSeed, []string{lock}, "isolated-server").Rows[0].Cells[0]
+		return slices.ContainsFunc(c.Cases(), func(tried *TriedCase) bool {
+			return tried.Name != "catching-up" && tried.Bad[Overlap] > 0
 		})
 	}
 	for _, lock := range append([]string{"zk/fair-repaired", "zk/locker"}, isolatedMutants...) {
@@ -110,15 +110,15 @@ func columnsOfLock(lock string) []string {
 func hasWorseRow(t *testing.T, mutant, lock string, seeds int) bool {
 	t.Helper()
 	for _, column := range columnsOfLock(lock) {
-		c := searched(t, seeds, drawsPerSeed, []string{mutant}, column).rows[0].cells[0]
-		for _, r := range anomalyResults {
-			if c.bad[r] == 0 || cellOf(t, lock, column).bad[r] > 0 {
+		c := searched(t, seeds, DrawsPerSeed, []string{mutant}, column).Rows[0].Cells[0]
+		for _, r := range AnomalyResults {
+			if c.Bad[r] == 0 || cellOf(t, lock, column).Bad[r] > 0 {
 				continue
 			}
 			// The lock's cell has fewer draws, so the lock has to pass this very case too.
-			w := c.witnesses[r][0]
-			if filled(t, int(w.seed), []string{lock}, column+"/"+w.Name).rows[0].cells[0].bad[r] == 0 {
-				t.Logf("%s in %s/%s", r.name, column, w.Name)
+			w := c.Witnesses[r][0]
+			if filled(t, int(w.Seed), []string{lock}, column+"/"+w.Name).Rows[0].Cells[0].Bad[r] == 0 {
+				t.Logf("%s in %s/%s", r.Name, column, w.Name)
 				return true
 			}
 		}

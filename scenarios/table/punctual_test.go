@@ -1,4 +1,4 @@
-package compare
+package table
 
 import (
 	"slices"
@@ -11,11 +11,11 @@ import (
 )
 
 // repeatedCell has a late witness for each seed from 1 to 3. It gets the results that onTime gives for their seeds.
-func repeatedCell(t *testing.T, late trial.Result, onTime func(seed uint64) trial.Result) *cell {
+func repeatedCell(t *testing.T, late trial.Result, onTime func(seed uint64) trial.Result) *Cell {
 	t.Helper()
 	table := planned(t, 1, []string{"redis/setnx-px"}, "long-work")
-	c := table.rows[0].cells[0]
-	all, err := c.groups[0].Cases(nil)
+	c := table.Rows[0].Cells[0]
+	all, err := c.Groups[0].Cases(nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,26 +48,26 @@ func TestPunctualWitnessComesFirst(t *testing.T) {
 		}
 		return trial.Result{}
 	})
-	if w := c.witnesses[resultOverlap][0]; w.seed != 2 || !w.punctual || w.Overslept {
+	if w := c.Witnesses[Overlap][0]; w.Seed != 2 || !w.Punctual || w.Overslept {
 		t.Errorf("%+v", w)
 	}
 }
 
 func TestResultThatNeedsLateWaitersStays(t *testing.T) {
-	for _, r := range anomalyResults {
-		late := trial.Result{Anomalies: []anomaly.Kind{r.kind}}
+	for _, r := range AnomalyResults {
+		late := trial.Result{Anomalies: []anomaly.Kind{r.Kind}}
 		c := repeatedCell(t, late, func(uint64) trial.Result { return trial.Result{} })
-		if !slices.Equal(c.results(), []result{r}) || c.witnesses[r][0].punctual {
-			t.Errorf("%s has become %v, or counts as punctual", r.name, namesOf(c.results()))
+		if !slices.Equal(c.Results(), []Result{r}) || c.Witnesses[r][0].Punctual {
+			t.Errorf("%s has become %v, or counts as punctual", r.Name, NamesOf(c.Results()))
 		}
 	}
 }
 
 func TestGivingUpIsACostOfPunctualWaiters(t *testing.T) {
 	cut := trial.Result{Cost: trial.Cost{CutShort: true}}
-	for want, onTime := range map[result]trial.Result{resultGivesUp: cut, resultOK: {}} {
-		if c := repeatedCell(t, cut, func(uint64) trial.Result { return onTime }); c.results()[0] != want {
-			t.Errorf("%v, want %s", namesOf(c.results()), want.name)
+	for want, onTime := range map[Result]trial.Result{GivesUp: cut, OK: {}} {
+		if c := repeatedCell(t, cut, func(uint64) trial.Result { return onTime }); c.Results()[0] != want {
+			t.Errorf("%v, want %s", NamesOf(c.Results()), want.Name)
 		}
 	}
 }
@@ -76,7 +76,7 @@ func TestGivingUpIsACostOfPunctualWaiters(t *testing.T) {
 func TestWaitAfterACrashIsThatOfPunctualWaiters(t *testing.T) {
 	long.ForChange(t)
 	inValue, byTTL := cellOf(t, "redis/getset-repaired", "crash"), cellOf(t, "redis/setnx-px", "crash")
-	if (inValue.longestIdle - byTTL.longestIdle).Abs() > byTTL.lease/idleResolution {
-		t.Errorf("%v and %v", inValue.longestIdle, byTTL.longestIdle)
+	if (inValue.LongestIdle - byTTL.LongestIdle).Abs() > byTTL.Lease/IdleResolution {
+		t.Errorf("%v and %v", inValue.LongestIdle, byTTL.LongestIdle)
 	}
 }

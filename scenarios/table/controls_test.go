@@ -1,4 +1,4 @@
-package compare
+package table
 
 import (
 	"context"
@@ -55,7 +55,7 @@ var testLocks = func() (locks *runner.Locks) {
 
 func TestBrokenLockHasNoGoodCell(t *testing.T) {
 	long.ForChange(t)
-	plainly := map[string]result{"redis/excludes-nobody": resultOverlap, "redis/grants-nothing": resultStuck}
+	plainly := map[string]Result{"redis/excludes-nobody": Overlap, "redis/grants-nothing": Stuck}
 	for lock, want := range plainly {
 		columns := []string{"none", "long-work", "timeout", "crash", "client-skew", "expiry-race"}
 		if long.IsRelease() {
@@ -63,9 +63,9 @@ func TestBrokenLockHasNoGoodCell(t *testing.T) {
 		}
 		// The controls show that the lock is broken, also if the table has no column for that.
 		for _, faults := range [][]string{columns, {"client-skew"}} {
-			for _, c := range filled(t, 1, []string{lock}, faults...).applicable() {
-				if c.survived() || !c.failsPlainly || c.fault == cases.PlainContention && c.results()[0] != want {
-					t.Errorf("%s under %s: %v", lock, c.fault, namesOf(c.results()))
+			for _, c := range filled(t, 1, []string{lock}, faults...).Applicable() {
+				if c.Survived() || !c.FailsPlainly || c.Fault == cases.PlainContention && c.Results()[0] != want {
+					t.Errorf("%s under %s: %v", lock, c.Fault, NamesOf(c.Results()))
 				}
 			}
 		}
@@ -77,14 +77,14 @@ func TestLongWorkIsNoPlainContention(t *testing.T) {
 	long.ForChange(t)
 	c := cellOf(t, "redis/getset-classic", "crash")
 	isLongWork := func(b badControl) bool { return b.Column == cases.LongWork }
-	if !c.survived() || !slices.ContainsFunc(c.badControls, isLongWork) {
-		t.Errorf("%v with %d bad controls", namesOf(c.results()), len(c.badControls))
+	if !c.Survived() || !slices.ContainsFunc(c.badControls, isLongWork) {
+		t.Errorf("%v with %d bad controls", NamesOf(c.Results()), len(c.badControls))
 	}
 }
 
 // The work of this form nearly fills a lease, but only its timed acquire breaks the fair lock.
 func TestControlWithATimeoutIsNoLongWork(t *testing.T) {
-	groups := planned(t, 1, []string{"zk/fair"}, "slow-request").rows[0].cells[0].groups
+	groups := planned(t, 1, []string{"zk/fair"}, "slow-request").Rows[0].Cells[0].Groups
 	g := groups[slices.IndexFunc(groups, func(g *cases.Group) bool { return g.Name == "idle-ping" })]
 	if g.Control.Column != cases.Timeout {
 		t.Errorf("its control counts for %s", g.Control.Column)
@@ -93,20 +93,20 @@ func TestControlWithATimeoutIsNoLongWork(t *testing.T) {
 
 func TestBadControlCountsForItsColumn(t *testing.T) {
 	table := planned(t, 1, []string{"redis/setnx-px"}, "none", "long-work", "crash")
-	none, longWork, crash := table.rows[0].cells[0], table.rows[0].cells[1], table.rows[0].cells[2]
-	for _, c := range table.applicable() {
+	none, longWork, crash := table.Rows[0].Cells[0], table.Rows[0].Cells[1], table.Rows[0].Cells[2]
+	for _, c := range table.Applicable() {
 		c.add(c.record(0, cases.Case{Name: "good"}), cases.Case{Name: "good"}, 1, &trial.Result{Counts: true})
 	}
-	control := crash.groups[0].Control
+	control := crash.Groups[0].Control
 	crash.noteControl(control, 3, &trial.Result{Counts: true, Anomalies: []anomaly.Kind{anomaly.Stuck}})
-	(&schedule{table: table}).creditControls(table.rows[0])
-	for c, want := range map[*cell]result{none: resultStuck, longWork: resultNoWorse, crash: resultNoWorse} {
-		if !slices.Equal(c.results(), []result{want}) {
-			t.Errorf("%s: %v, want %s", c.fault, namesOf(c.results()), want.name)
+	(&schedule{table: table}).creditControls(table.Rows[0])
+	for c, want := range map[*Cell]Result{none: Stuck, longWork: NoWorse, crash: NoWorse} {
+		if !slices.Equal(c.Results(), []Result{want}) {
+			t.Errorf("%s: %v, want %s", c.Fault, NamesOf(c.Results()), want.Name)
 		}
 	}
-	if w := none.witnesses[resultStuck][0]; w.fullName() != "crash/"+control.Name || w.seed != 3 {
-		t.Errorf("the counterexample is %s with the seed %d", w.fullName(), w.seed)
+	if w := none.Witnesses[Stuck][0]; w.FullName() != "crash/"+control.Name || w.Seed != 3 {
+		t.Errorf("the counterexample is %s with the seed %d", w.FullName(), w.Seed)
 	}
 }
 
@@ -114,27 +114,27 @@ func TestFaultCountsForWhatItAddsToABadControl(t *testing.T) {
 	kinds := func(all ...anomaly.Kind) *trial.Result { return &trial.Result{Counts: true, Anomalies: all} }
 	for _, test := range []struct {
 		control, run *trial.Result
-		want         result
+		want         Result
 	}{
-		{kinds(anomaly.Stuck), kinds(anomaly.Overlap, anomaly.Stuck), resultOverlap},
-		{kinds(anomaly.Overlap), kinds(anomaly.Overlap, anomaly.StaleWrite), resultNoWorse},
-		{kinds(anomaly.Overlap), kinds(), resultNoWorse},
-		{kinds(anomaly.Overlap), &trial.Result{}, resultNotTested},
+		{kinds(anomaly.Stuck), kinds(anomaly.Overlap, anomaly.Stuck), Overlap},
+		{kinds(anomaly.Overlap), kinds(anomaly.Overlap, anomaly.StaleWrite), NoWorse},
+		{kinds(anomaly.Overlap), kinds(), NoWorse},
+		{kinds(anomaly.Overlap), &trial.Result{}, NotTested},
 	} {
-		c := newCell(lock{}, "crash")
-		c.failsPlainly = true
+		c := newCell(Lock{}, "crash")
+		c.FailsPlainly = true
 		c.addBeyond(c.record(0, cases.Case{}), cases.Case{}, 1, test.run, test.control)
-		if !slices.Equal(c.results(), []result{test.want}) {
-			t.Errorf("beyond %v: %v, want %s", test.control.Anomalies, namesOf(c.results()), test.want.name)
+		if !slices.Equal(c.Results(), []Result{test.want}) {
+			t.Errorf("beyond %v: %v, want %s", test.control.Anomalies, NamesOf(c.Results()), test.want.Name)
 		}
 	}
 }
 
 func TestPrintedControlIsTheSameRun(t *testing.T) {
 	long.ForChange(t)
-	c := planned(t, 1, []string{"redis/setnx-px"}, "pause").rows[0].cells[0]
+	c := planned(t, 1, []string{"redis/setnx-px"}, "pause").Rows[0].Cells[0]
 	columns := map[string]bool{}
-	for _, g := range c.groups {
+	for _, g := range c.Groups {
 		if g.Name == "mixed" || strings.HasPrefix(g.Name, "after/") {
 			columns[g.Control.Column] = true
 			requireSameAsPrinted(t, c, g.Control.Case, 1)
@@ -162,10 +162,10 @@ func TestExpiryRaceIsFoundWithEachSeed(t *testing.T) {
 	for _, lock := range []string{"redis/getset", "redis/getset-repaired!loser-writes"} {
 		for seed := uint64(1); seed <= seeds; seed++ {
 			table := planned(t, 1, []string{lock}, cases.ExpiryRace)
-			table.seeds = scenarios.Seeds{{First: seed, Last: seed}}
+			table.Seeds = scenarios.Seeds{{First: seed, Last: seed}}
 			fill(t, table)
-			if c := table.rows[0].cells[0]; c.notLinearizable == 0 {
-				t.Errorf("%s with the seed %d: %v", lock, seed, namesOf(c.results()))
+			if c := table.Rows[0].Cells[0]; c.NotLinearizable == 0 {
+				t.Errorf("%s with the seed %d: %v", lock, seed, NamesOf(c.Results()))
 			}
 		}
 	}

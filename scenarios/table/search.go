@@ -1,4 +1,4 @@
-package compare
+package table
 
 import (
 	"cmp"
@@ -12,7 +12,10 @@ import (
 )
 
 const (
-	drawsPerSeed = 10
+	// DefaultSeeds is the number of seeds of the default table.
+	DefaultSeeds = 10
+	// DrawsPerSeed is how many cases a seed draws for a cell.
+	DrawsPerSeed = 10
 	// builtInDrawsPerSeed is for the cells of the default table, which TestDeepSearch has searched much further.
 	builtInDrawsPerSeed = 1
 	// numbersPerSeed leaves room for draws that replace others.
@@ -52,22 +55,22 @@ func (s *schedule) surveyForSearch(b batch) {
 
 // worthSearching is false once a cell has a long overlap. A brief one is searched as far as a good cell, since its
 // length is published. Any other bad result gets no more than the default seeds.
-func (c *cell) worthSearching() bool {
+func (c *Cell) worthSearching() bool {
 	switch {
-	case c.search.Search == nil || c.runs == 0 && c.bad[resultFailed] > 0:
+	case c.search.Search == nil || c.Runs == 0 && c.Bad[Failed] > 0:
 		return false
-	case c.bad[resultOverlap] > 0:
-		return c.longestOverlap < min(time.Second, c.lease/5)
+	case c.Bad[Overlap] > 0:
+		return c.LongestOverlap < min(time.Second, c.Lease/5)
 	}
-	return c.bad == nil || c.search.seeds < defaultSeeds
+	return c.Bad == nil || c.search.seeds < DefaultSeeds
 }
 
 // searchOn begins the draws of the next seed.
-func (s *schedule) searchOn(c *cell) {
-	if !c.worthSearching() || c.search.seeds == s.table.seeds.Len() {
+func (s *schedule) searchOn(c *Cell) {
+	if !c.worthSearching() || c.search.seeds == s.table.Seeds.Len() {
 		return
 	}
-	seed := s.table.seeds.At(c.search.seeds)
+	seed := s.table.Seeds.At(c.search.seeds)
 	c.search.seeds++
 	for place := range uint64(c.search.drawsPerSeed) {
 		s.draw(c, seed, seed*numbersPerSeed+place, attemptsPerDraw)
@@ -75,10 +78,10 @@ func (s *schedule) searchOn(c *cell) {
 }
 
 // draw runs one case, and its control only if the result depends on that.
-func (s *schedule) draw(c *cell, seed, number uint64, attempts int) {
+func (s *schedule) draw(c *Cell, seed, number uint64, attempts int) {
 	d := c.search.Draw(number, c.search.requests)
 	for c.search.breaksOnLongWork && d.OutlastsLease() && number%numbersPerSeed < numbersPerSeed/2 {
-		number += drawsPerSeed
+		number += DrawsPerSeed
 		d = c.search.Draw(number, c.search.requests)
 	}
 	drawn, control, err := c.search.Case(d)
@@ -91,7 +94,7 @@ func (s *schedule) draw(c *cell, seed, number uint64, attempts int) {
 		r.CutShort = r.CutShort && !(c.withinLease && d.OutlastsLease())
 		switch {
 		case !r.Counts && r.Failure == "" && attempts > 1:
-			s.draw(c, seed, number+drawsPerSeed, attempts-1)
+			s.draw(c, seed, number+DrawsPerSeed, attempts-1)
 		case control == nil || r.Anomalies == nil && !r.Fenced:
 			c.add(tried, drawn, seed, r)
 		default:

@@ -1,0 +1,134 @@
+package verdict
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/anomaly"
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/porcupinepage"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/visible"
+)
+
+// Porcupine has its two verdicts on a history, with nothing excused.
+type Porcupine struct {
+	anomaly.Linearizability
+
+	Report *anomaly.Report
+}
+
+// ByPorcupine checks the overlaps of a report for linearizability.
+func ByPorcupine(report *anomaly.Report) Porcupine {
+	return Porcupine{report.Linearizability(), report}
+}
+
+// OverlapIn returns nil unless the history is that of a run of the table or of a sweep, and has an overlap.
+func OverlapIn(h *history.History) *Porcupine {
+	if h.Header.HelpsHolders() || h.Header.Function() != "" {
+		return nil
+	}
+	v := ByPorcupine(new(anomaly.Check(h)))
+	if v.Overlap() == nil {
+		return nil
+	}
+	return &v
+}
+
+// Overlap prefers the one that is not linearizable to the first one. It is nil if there is none.
+func (v Porcupine) Overlap() *anomaly.Anomaly {
+	if v.Violation != nil {
+		return v.Violation
+	}
+	return v.Report.Find(anomaly.Overlap)
+}
+
+// Shown is the anomaly that a counterexample shows in place of the first of its kind.
+func (v Porcupine) Shown(a anomaly.Anomaly) anomaly.Anomaly {
+	if a.Kind == anomaly.Overlap {
+		return *v.Overlap()
+	}
+	return a
+}
+
+// On is the second verdict on one overlap. Nothing is known of those after the first that is not linearizable.
+func (v Porcupine) On(overlap anomaly.Anomaly) checker.Result {
+	switch {
+	case !v.Checked:
+		return checker.Unknown
+	case v.Violation == nil || overlap.LastGrant().Index < v.Violation.LastGrant().Index:
+		return checker.Holds
+	case overlap.LastGrant().Index == v.Violation.LastGrant().Index:
+		return checker.Violated
+	}
+	return checker.Unknown
+}
+
+// Phrase is the name of one of the history's anomalies, and for an overlap also the second verdict.
+func (v Porcupine) Phrase(kind anomaly.Kind) string {
+	if kind != anomaly.Overlap {
+		return Name(kind)
+	}
+	return Name(kind) + Qualifier(v.On(*v.Overlap()))
+}
+
+// Both returns mutual exclusion and linearizability, or nil if the history has no overlap.
+func (v Porcupine) Both() []checker.Verdict {
+	a := v.Overlap()
+	if a == nil {
+		return nil
+	}
+	exclusion := checker.Verdict{
+		Property: checker.MutualExclusion, Result: checker.Violated,
+		Why: fmt.Sprintf("%s held the lock %s", Holders(*a), quantity.Span(a.From, a.To)),
+	}
+	second := checker.Verdict{Property: checker.Linearizability, Result: v.On(*a)}
+	switch grant := a.LastGrant(); second.Result {
+	case checker.Violated:
+		second.Why = fmt.Sprintf("no expiry explains the grant to %s at %s", grant.Node, quantity.Seconds(grant.Time))
+	case checker.Holds:
+		second.Why = whyLinearizable
+	default:
+		second.Why = string(v.Obstacle)
+	}
+	if expiry, found := v.Report.ExpiryIn(*a); found {
+		second.Why += "; " + expiry.String()
+	}
+	return []checker.Verdict{exclusion, second}
+}
+
+// Sentences says Both in words.
+func (v Porcupine) Sentences() (lines []string) {
+	words := map[checker.Result]string{
+		checker.Violated: "is violated", checker.Holds: "holds", checker.Unknown: "was not checked",
+	}
+	names := []string{"Mutual exclusion", "Linearizability"}
+	for i, one := range v.Both() {
+		lines = append(lines, visible.Line(fmt.Sprintf("%s %s: %s.", names[i], words[one.Result], one.Why)))
+	}
+	if lines == nil {
+		return []string{"There was no overlap, so the grants violate neither mutual exclusion nor linearizability."}
+	}
+	return lines
+}
+
+// WritePage writes Porcupine's visualization.
+func (v Porcupine) WritePage(w io.Writer) error {
+	var page bytes.Buffer
+	if err := v.Report.Visualize(&page); err != nil {
+		return err
+	}
+	return porcupinepage.WriteTitled(w, page.Bytes(), strings.Join(v.Sentences(), " "))
+}
+
+// Results has Both in the form of verdict.json.
+func (v Porcupine) Results() map[checker.Property]checker.Result {
+	results := map[checker.Property]checker.Result{}
+	for _, one := range v.Both() {
+		results[one.Property] = one.Result
+	}
+	return results
+}
