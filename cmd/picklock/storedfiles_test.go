@@ -26,6 +26,7 @@ import (
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/reports/ci"
+	"github.com/picklock-dev/picklock/reports/sweep"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/campaign/passing"
@@ -234,7 +235,7 @@ func openResult(t *testing.T, file string) {
 
 // openSweep also draws each figure whose table lies beside the file, and wants the same values.
 func openSweep(t *testing.T, file string) {
-	totals, err := chart.ReadSweep([]byte(read(t, file)))
+	totals, err := sweep.Read([]byte(read(t, file)))
 	check(t, err)
 	stored := fromJSON(t, read(t, file)).(map[string]any)["cells"].([]any)
 	again := fromJSON(t, written(t, totals.Save)).(map[string]any)["cells"].([]any)
@@ -248,7 +249,7 @@ func openSweep(t *testing.T, file string) {
 			continue
 		}
 		check(t, err)
-		figure, err := totals.Draw(kind)
+		figure, err := chart.Sweep{Totals: totals}.Draw(kind)
 		check(t, err)
 		expectKept(t, kind, plottedValues(t, string(table)), plottedValues(t, written(t, figure.WriteCSV)))
 	}

@@ -12,7 +12,7 @@ import (
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/dev/long"
-	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/reports/sweep"
 )
 
 // textbookSubjects need no client library. None of them tells its holder when the lease ends.
@@ -148,7 +148,7 @@ func checkAgreement(t *testing.T, scenario, lock string) {
 	m := newMeasurement(t, scenario)
 	difference := m.disagreement(lock)
 	namesClients := func(command string) bool {
-		return strings.Contains(read(t, filepath.Join(m.directory, command, "captions.txt")), chart.NoResendNote)
+		return strings.Contains(read(t, filepath.Join(m.directory, command, "captions.txt")), sweep.NoResendNote)
 	}
 	if difference != "" && namesClients("sweep") && namesClients("envelope") {
 		t.Logf("%s without retries: %s", lock, difference)

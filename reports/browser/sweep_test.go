@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/reports/sweep"
 )
 
 const markupLock = `<img src=x onerror="document.title='ran'">`
@@ -19,11 +20,11 @@ const markupLock = `<img src=x onerror="document.title='ran'">`
 // sweepPage writes the page of a sweep of two locks, and returns its path and figures.
 func sweepPage(t *testing.T) (path string, figures []chart.NamedFigure) {
 	t.Helper()
-	totals := &chart.SweepTotals{}
+	var results sweep.Accumulator
 	for i, lock := range []string{"some/queue", markupLock} {
 		for _, clients := range []int{2, 8, 32} {
 			waits := measure.Distribution{int64(clients) * 1e6, int64(clients*(2+i)) * 1e6}
-			err := totals.Add(measure.SweepRun{
+			err := results.Add(measure.SweepRun{
 				Scenario: "contention", Implementation: lock, Quantity: "clients", Value: strconv.Itoa(clients),
 				Number: int64(clients), Clients: clients, Seed: 1, Result: checker.Holds, Profile: "loopback",
 				Summary: &measure.Summary{
@@ -36,6 +37,7 @@ func sweepPage(t *testing.T) (path string, figures []chart.NamedFigure) {
 			}
 		}
 	}
+	totals := chart.Sweep{Totals: results.Totals()}
 	for _, kind := range []string{"throughput", "wait-p99-throughput", "requests", "utilization"} {
 		figure, err := totals.Draw(kind)
 		if err != nil {

@@ -11,6 +11,8 @@ import (
 	"gonum.org/v1/plot/vg"
 
 	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/reports/stats"
+	"github.com/picklock-dev/picklock/reports/wording"
 )
 
 // axis is one direction of a chart.
@@ -121,13 +123,11 @@ func (percentTicks) Ticks(low, high float64) []plot.Tick {
 // durationAxis is a logarithmic axis of times, with a little room on both sides.
 func durationAxis(label string, least, most time.Duration) axis {
 	return axis{
-		label: label + " (log scale)", low: onAxis(int64(least)) * 0.8, high: onAxis(int64(most)) * 1.25,
-		ticks: logarithmicTicks(durationLabel), logarithmic: true,
+		label: label + " (log scale)", low: stats.AxisSeconds(int64(least)) * 0.8,
+		high:  stats.AxisSeconds(int64(most)) * 1.25,
+		ticks: logarithmicTicks(wording.Duration), logarithmic: true,
 	}
 }
-
-// onAxis is a time in seconds that a logarithmic axis can show: that has no place for nothing at all.
-func onAxis(ns int64) float64 { return max(time.Duration(ns), time.Microsecond).Seconds() }
 
 // roundTicks marks an axis at round values that are at least so far apart, with as many decimals as that takes.
 type roundTicks float64
@@ -194,7 +194,7 @@ type logarithmicCounts struct{}
 
 // Ticks implements plot.Ticker.
 func (logarithmicCounts) Ticks(low, high float64) []plot.Tick {
-	return slices.DeleteFunc(logarithmicTicks(countLabel).Ticks(low, high), func(tick plot.Tick) bool {
+	return slices.DeleteFunc(logarithmicTicks(wording.Count).Ticks(low, high), func(tick plot.Tick) bool {
 		return tick.Value > 1 && math.Abs(tick.Value-math.Round(tick.Value)) > 1e-9
 	})
 }
@@ -212,17 +212,3 @@ func (label labelledTicks) Ticks(low, high float64) []plot.Tick {
 	}
 	return ticks
 }
-
-// durationLabel renders a round number of seconds in the unit that suits it.
-func durationLabel(s float64) string {
-	unit := "s"
-	for _, smaller := range []string{"ms", "µs", "ns"} {
-		if s > 0.9999 {
-			break
-		}
-		s, unit = s*1000, smaller
-	}
-	return countLabel(s) + " " + unit
-}
-
-func countLabel(n float64) string { return strconv.FormatFloat(n, 'g', 6, 64) }

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"gonum.org/v1/plot/plotter"
+
+	"github.com/picklock-dev/picklock/reports/wording"
 )
 
 // Curves is a line chart over a logarithmic count, such as clients or seeds.
@@ -39,7 +41,7 @@ func (c *Curves) Figure() (*Figure, error) {
 	}
 	logarithmic := func(label string, low, high float64) axis {
 		return axis{
-			label: label + " (log scale)", low: low / 1.25, high: high * 1.25, ticks: logarithmicTicks(countLabel),
+			label: label + " (log scale)", low: low / 1.25, high: high * 1.25, ticks: logarithmicTicks(wording.Count),
 			logarithmic: true,
 		}
 	}

@@ -14,11 +14,13 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/reports/stats"
+	"github.com/picklock-dev/picklock/reports/wording"
 )
 
 // waitPlot draws how long those who got a lock had waited for it.
 func waitPlot(samples []Sample) (*Figure, error) {
-	all := pool(samples, (*measure.Run).Waits, waitPercentiles...)
+	all := pool(samples, (*measure.Run).Waits, stats.WaitPercentiles...)
 	return waits(&Figure{
 		title: seriesTitle("Wait", samples), note: sharesNote(all, "successful acquire"),
 		caption: "Only successful acquires are drawn. Of all acquires" + eachLock(samples, outcomesNote) + ".",
@@ -29,10 +31,10 @@ func waitPlot(samples []Sample) (*Figure, error) {
 func sharesNote(all []pooled, noun string) string {
 	var values, runs []int
 	for _, d := range all {
-		values, runs = append(values, d.n), append(runs, d.runs)
+		values, runs = append(values, d.N), append(runs, d.runs)
 	}
-	note := "Of " + countsWords(slices.Min(values), slices.Max(values), noun) + " in " +
-		countsWords(slices.Min(runs), slices.Max(runs), "run")
+	note := "Of " + wording.Counts(slices.Min(values), slices.Max(values), noun) + " in " +
+		wording.Counts(slices.Min(runs), slices.Max(runs), "run")
 	if len(all) > 1 {
 		note += " per lock"
 	}
@@ -47,23 +49,25 @@ func waits(f *Figure, all []pooled) (*Figure, error) {
 	f.x, f.y = durationsOf("wait for the lock", all), shareAxis("cumulative share of acquires")
 	f.y.high *= 1.04 // keeps the ends of the curves off the frame
 	columns := []string{"implementation", "wait_s", "count", "share"}
-	f.rows = [][]string{append(columns, intervalColumns(waitPercentiles)...)}
+	f.rows = [][]string{append(columns, intervalColumns(stats.WaitPercentiles)...)}
 	intervals := intervalBars{figure: f}
 	for _, d := range all {
 		bars, level := intervalSeries(d.look.Color), 0.0
 		var line plotter.XYs
-		for ns, share := range survival(d.histogram, d.unfinished) {
-			row := []string{d.name, secondsOf(ns), strconv.Itoa(d.counts[ns]), decimal(share, 6), strconv.Itoa(d.runs)}
-			for _, q := range waitPercentiles {
+		for ns, share := range stats.Survival(d.Histogram, d.unfinished) {
+			row := []string{
+				d.name, wording.Seconds(ns), strconv.Itoa(d.Occurrences(ns)), wording.Decimal(share, 6), strconv.Itoa(d.runs),
+			}
+			for _, q := range stats.WaitPercentiles {
 				factor := 0.0
-				if reaches(share, q) && !reaches(level, q) {
+				if stats.Reaches(share, q) && !stats.Reaches(level, q) {
 					if factor = d.factors[q]; q == median {
 						intervals.add(&bars, ns, factor, 0.5)
 					}
 				}
 				row = append(row, intervalCells(ns, factor)...)
 			}
-			line = append(line, plotter.XY{X: onAxis(ns), Y: level}, plotter.XY{X: onAxis(ns), Y: share})
+			line = append(line, plotter.XY{X: stats.AxisSeconds(ns), Y: level}, plotter.XY{X: stats.AxisSeconds(ns), Y: share})
 			f.rows, level = append(f.rows, row), share
 		}
 		f.series = append(f.series, series{name: d.words, line: d.look, lines: []plotter.XYs{line}}, bars)
@@ -104,14 +108,11 @@ func eachLock(samples []Sample, note func([]Sample) string) (text string) {
 	return text
 }
 
-func secondsOf(ns int64) string { return quantity.Decimal(time.Duration(ns), 9) }
-func countOf(n int64) string    { return strconv.FormatInt(n, 10) }
-
 // durationsOf is an axis for the values of some locks.
 func durationsOf(label string, all []pooled) axis {
 	least, most := int64(math.MaxInt64), int64(0)
 	for _, d := range all {
-		if d.n > 0 {
+		if d.N > 0 {
 			least, most = min(least, d.Quantile(0)), max(most, d.Quantile(1000))
 		}
 	}
@@ -120,7 +121,7 @@ func durationsOf(label string, all []pooled) axis {
 
 // handoffPlot draws how long handoffs took.
 func handoffPlot(samples []Sample) (*Figure, error) {
-	all := pool(samples, (*measure.Run).HandOverTimes, handoffPercentiles...)
+	all := pool(samples, (*measure.Run).HandOverTimes, stats.HandoffPercentiles...)
 	return handoffs(&Figure{title: seriesTitle("Handoff time", samples), note: sharesNote(all, "handoff")}, all, "")
 }
 
@@ -137,11 +138,11 @@ func handoffs(f *Figure, all []pooled, scale Scale) (*Figure, error) {
 	intervals, bars := intervalBars{figure: f}, intervalSeries(grey)
 	var names, counts []string
 	for i, d := range all {
-		names, counts = append(names, d.words), append(counts, quantity.Plural(d.n, "handoff"))
-		if d.n == 0 {
+		names, counts = append(names, d.words), append(counts, quantity.Plural(d.N, "handoff"))
+		if d.N == 0 {
 			continue
 		}
-		y, at := lane(i, len(all)), func(q int) float64 { return onAxis(d.Quantile(q)) }
+		y, at := lane(i, len(all)), func(q int) float64 { return stats.AxisSeconds(d.Quantile(q)) }
 		intervals.add(&bars, d.Quantile(median), d.factors[median], y-0.32)
 		whiskers.lines = append(whiskers.lines, plotter.XYs{{X: at(50), Y: y}, {X: at(950), Y: y}})
 		for _, q := range []int{50, 950} {
@@ -177,9 +178,9 @@ func boxAxis(label string, all []pooled) axis {
 	low, high := math.Inf(1), 0.0
 	var extremes []float64
 	for _, d := range all {
-		if d.n > 0 {
-			low, high = min(low, onAxis(d.Quantile(50))), max(high, onAxis(d.Quantile(950)))
-			extremes = append(extremes, onAxis(d.Quantile(0)), onAxis(d.Quantile(1000)))
+		if d.N > 0 {
+			low, high = min(low, stats.AxisSeconds(d.Quantile(50))), max(high, stats.AxisSeconds(d.Quantile(950)))
+			extremes = append(extremes, stats.AxisSeconds(d.Quantile(0)), stats.AxisSeconds(d.Quantile(1000)))
 		}
 	}
 	reach := math.Sqrt(high / low)
@@ -205,8 +206,8 @@ func (f *Figure) confine(s *series) bool {
 		if s.dots[i] == dot {
 			continue
 		}
-		text := durationLabel(rounded(dot.X, 2))
-		if dot.X == onAxis(0) {
+		text := wording.Duration(stats.Round(dot.X, 2))
+		if dot.X == stats.AxisSeconds(0) {
 			text = "up to " + text
 		}
 		label := looseLabel{at: s.dots[i], text: "[" + text + "]", color: grey, clearance: 3}
@@ -218,14 +219,14 @@ func (f *Figure) confine(s *series) bool {
 func handoffRows(all []pooled) [][]string {
 	rows := [][]string{append([]string{
 		"implementation", "handoffs", "least_s", "p5_s", "p25_s", "p50_s", "p75_s", "p95_s", "p99_s", "greatest_s",
-	}, intervalColumns(handoffPercentiles)...)}
+	}, intervalColumns(stats.HandoffPercentiles)...)}
 	for _, d := range all {
-		row := []string{d.name, strconv.Itoa(d.n)}
-		for _, q := range slices.Concat([]int{0}, handoffPercentiles, []int{1000}) {
-			row = append(row, ifKnown(secondsOf(d.Quantile(q)), d.n > 0))
+		row := []string{d.name, strconv.Itoa(d.N)}
+		for _, q := range slices.Concat([]int{0}, stats.HandoffPercentiles, []int{1000}) {
+			row = append(row, wording.IfKnown(wording.Seconds(d.Quantile(q)), d.N > 0))
 		}
 		row = append(row, strconv.Itoa(d.runs))
-		for _, q := range handoffPercentiles {
+		for _, q := range stats.HandoffPercentiles {
 			row = append(row, intervalCells(d.Quantile(q), d.factors[q])...)
 		}
 		rows = append(rows, row)
@@ -248,7 +249,7 @@ func fairnessPlot(samples []Sample) (*Figure, error) {
 		x: axis{
 			label: "later requests granted first", low: -0.5, high: float64(most) + 0.5, ticks: wholeNumbers,
 		},
-		y: shareAxis("share of waiters"), rows: distributionRows("overtaken", all, countOf),
+		y: shareAxis("share of waiters"), rows: distributionRows("overtaken", all, wording.Integer),
 		note: sharesNote(all, "wait"),
 		caption: "Jain's index of grants and of time held" + eachLock(samples, jainNote) +
 			". An index of 1 means equal shares, 1/n that one of n clients got everything.",
@@ -258,7 +259,7 @@ func fairnessPlot(samples []Sample) (*Figure, error) {
 		bars := series{name: d.name, fill: d.look.Color}
 		for v, n := range d.Counts {
 			left := float64(v) - 0.4 + float64(i)*width
-			bars.areas = append(bars.areas, area{left, left + width, 0, float64(n) / float64(d.n)})
+			bars.areas = append(bars.areas, area{left, left + width, 0, float64(n) / float64(d.N)})
 		}
 		f.series = append(f.series, bars)
 	}
@@ -267,22 +268,18 @@ func fairnessPlot(samples []Sample) (*Figure, error) {
 
 // jainNote gives the fairness index of a lock, of several runs the least.
 func jainNote(samples []Sample) string {
-	grants, held := int64(million), int64(million)
+	grants, held := int64(stats.JainScale), int64(stats.JainScale)
 	for _, s := range samples {
 		summary := s.Summary()
 		grants, held = min(grants, summary.JainGrants), min(held, summary.JainHeld)
 	}
-	text := decimal(float64(grants)/million, 3) + " and " + decimal(float64(held)/million, 3)
+	text := wording.Decimal(float64(grants)/stats.JainScale, 3) + " and " +
+		wording.Decimal(float64(held)/stats.JainScale, 3)
 	if len(samples) > 1 {
 		text += " at least"
 	}
 	return text
 }
-
-// million is what a fairness index of 1 is counted as.
-const million = 1_000_000
-
-func decimal(x float64, digits int) string { return strconv.FormatFloat(x, 'f', digits, 64) }
 
 // overlapBins is how many bars of a histogram of overlaps make a power of ten.
 const overlapBins = 5
@@ -295,7 +292,7 @@ func overlapPlot(samples []Sample) (*Figure, error) {
 	}
 	f := &Figure{
 		title: seriesTitle("Overlapping holds", samples), x: durationsOf("overlap duration", all),
-		rows: distributionRows("overlap_s", all, secondsOf), note: sharesNote(all, "overlap"),
+		rows: distributionRows("overlap_s", all, wording.Seconds), note: sharesNote(all, "overlap"),
 		caption: fmt.Sprintf("%s in all; %d bins per decade.", quantity.Plural(total(all), "overlap"), overlapBins),
 	}
 	edge := func(bin float64) float64 { return math.Pow(10, bin/overlapBins) }
@@ -306,7 +303,7 @@ func overlapPlot(samples []Sample) (*Figure, error) {
 	for i, d := range all {
 		counts := make([]int, int(binOf(f.x.high)-first)+1)
 		for v, n := range d.Counts {
-			counts[int(binOf(onAxis(v))-first)] += n
+			counts[int(binOf(stats.AxisSeconds(v))-first)] += n
 		}
 		bars := series{name: d.name, fill: d.look.Color}
 		for k, count := range counts {

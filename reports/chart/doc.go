@@ -1,9 +1,9 @@
 // Package chart draws runs of locks: who believed to hold a lock when, how long acquires waited, how evenly a lock was
 // shared, and how locks compare.
 //
-// [HolderPlot], [DrawPlot] and [SweepTotals.Draw] make a [Figure], which is written as SVG or PNG, and as CSV with the
-// data that it shows; [WriteFigure] writes all three. DrawPlot draws what package measure took from histories; a sweep
-// compares locks over a quantity that was varied. [WritePlots] draws whatever a run supports into its folder:
+// [HolderPlot], [DrawPlot] and [Sweep.Draw] make a [Figure], which is written as SVG or PNG, and as CSV with the
+// data that it shows; [WriteFigure] writes all three. DrawPlot draws what package measure took from histories, and a
+// Sweep what package sweep computed. [WritePlots] draws whatever a run supports into its folder:
 //
 //	reports.WriteFolder(dir, reports.Run{Timeline: checker.NewTimeline(&history), Plots: chart.WritePlots})
 //

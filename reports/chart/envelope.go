@@ -17,6 +17,8 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/reports/stats"
+	"github.com/picklock-dev/picklock/reports/wording"
 )
 
 // Phase is the data of a phase diagram: how often a property was violated over two quantities.
@@ -93,18 +95,18 @@ func (p *Phase) y() variedAxis {
 // words names the quantity.
 func (a variedAxis) words() string {
 	if a.direction != "" {
-		return quantityWords(a.Name) + " (" + a.direction + ")"
+		return wording.Quantity(a.Name) + " (" + a.direction + ")"
 	}
 	if a.unit == quantity.Percent {
-		return lossWords(quantityWords(a.Name))
+		return wording.Loss(wording.Quantity(a.Name))
 	}
-	return quantityWords(a.Name)
+	return wording.Quantity(a.Name)
 }
 
 // label names the quantity with its unit. The axis of a probability shows only the varied part of it.
 func (a variedAxis) label() string {
 	unit := a.unit
-	if odds := variedOdds.FindStringSubmatch(a.Name); odds != nil {
+	if odds := wording.VariedOdds.FindStringSubmatch(a.Name); odds != nil {
 		unit = "N in " + strings.Replace(odds[1], "?", "N", 1)
 	}
 	if unit == "N in N/100" {
@@ -118,7 +120,7 @@ func (a variedAxis) withUnit(value int64) string {
 	if a.Duration {
 		return quantity.Literal(time.Duration(value))
 	}
-	return fullValue(a.Name, quantity.WithUnit(a.text(value), a.unit))
+	return wording.FullValue(a.Name, quantity.WithUnit(a.text(value), a.unit))
 }
 
 func (a variedAxis) number(value int64) float64 {
@@ -199,12 +201,12 @@ func (t *Threshold) Figure() (*Figure, error) {
 		if p.Broke {
 			seed = strconv.FormatUint(p.Seed, 10)
 		} else if tested := cmp.Or(p.Tested, p.Seeds); !p.Untested && tested > 0 {
-			_, high := wilson(0, tested)
+			_, high := stats.Wilson(0, tested)
 			unseen = max(unseen, high)
 		}
 		if i == edge {
 			f.series = append(f.series, series{
-				name:  edgeName + spacedUnit.Replace(valueWords(x.withUnit(p.Value))),
+				name:  edgeName + spacedUnit.Replace(wording.Value(x.withUnit(p.Value))),
 				line:  draw.LineStyle{Color: vermillion, Width: 1.5, Dashes: curve(1).Dashes},
 				lines: []plotter.XYs{{{X: at, Y: f.y.low}, {X: at, Y: f.y.high}}},
 			})
@@ -282,7 +284,7 @@ func PhasePlot(phase *Phase) (*Figure, error) {
 			measured := min(float64(c.Violated)/float64(tested), 1)
 			class = sort.Search(len(phaseShades), func(i int) bool { return measured <= phaseShades[i].upTo })
 			look, rate = series{name: phaseShades[class].name, fill: phaseShades[class].fill}, share(measured)
-			if low, high = wilson(c.Violated, tested); c.Violated == 0 {
+			if low, high = stats.Wilson(c.Violated, tested); c.Violated == 0 {
 				unseen = max(unseen, high)
 			}
 		}
@@ -311,7 +313,7 @@ func (p *Phase) runsNote() string {
 	}
 	note := quantity.Plural(p.Cells[0].Seeds, "run") + " per cell"
 	if len(tested) > 0 && slices.Min(tested) < p.Cells[0].Seeds {
-		note += "; a share is of the " + countsWords(slices.Min(tested), slices.Max(tested), "run") +
+		note += "; a share is of the " + wording.Counts(slices.Min(tested), slices.Max(tested), "run") +
 			" in which the checker did not give up"
 	}
 	return note + "."

@@ -16,6 +16,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/chronicle"
+	"github.com/picklock-dev/picklock/reports/wording"
 )
 
 // The bounds on what is drawn of faults.
@@ -40,7 +41,7 @@ func faultsOf(tl *checker.Timeline) []fault {
 	for i := range tl.Events {
 		e := &tl.Events[i]
 		if e.F == history.FaultApplied {
-			all = append(all, fault{event: i, from: e.Time, to: chronicle.FaultEnd(tl, i), label: faultLabel(e)})
+			all = append(all, fault{event: i, from: e.Time, to: chronicle.FaultEnd(tl, i), label: wording.FaultLabel(e)})
 		} else if e.F == history.Healed && len(all) > 0 {
 			all = append(all, fault{event: i, from: e.Time, to: e.Time, label: "no new faults"})
 		}

@@ -11,6 +11,10 @@ import (
 	"gonum.org/v1/plot/plotter"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/picklock-dev/picklock/reports/stats"
+	"github.com/picklock-dev/picklock/reports/sweep"
+	"github.com/picklock-dev/picklock/reports/wording"
 )
 
 // NamedFigure is a figure with the name of its files.
@@ -20,62 +24,62 @@ type NamedFigure struct {
 }
 
 // mappedKinds are those that are also drawn as heat maps.
-var mappedKinds = []string{violatedKind, throughputKind, "wait-p99", requestsKind}
+var mappedKinds = []string{sweep.Violated, sweep.Throughput, "wait-p99", sweep.Requests}
 
 // heat is one measurement over two quantities.
 type heat struct {
 	kind        *sweepKind
 	name, title string
-	point       func(*sweepCell) (estimate, bool)
+	point       func(*sweep.Cell) (stats.Estimate, bool)
 	text        func(float64) string
 	find        string // what a share counts
 }
 
 // HeatMaps draws, for a sweep of exactly two quantities, each lock's main measurements over both. They are named
 // KIND-map, then what is counted and the lock, where there are several.
-func (t *SweepTotals) HeatMaps() (all []NamedFigure) {
-	t = t.only(func(c *sweepCell) bool { return !c.Real })
-	names, err := newSweep(t, kindNamed(violatedKind))
+func (s Sweep) HeatMaps() (all []NamedFigure) {
+	t := s.Only(func(c *sweep.Cell) bool { return !c.Real })
+	names, err := newSweepGrid(s.of(t), kindNamed(sweep.Violated))
 	if err != nil || strings.Count(names.first.Besides, "=") != 1 {
 		return nil
 	}
 	for _, h := range names.heats() {
-		whole, _ := newSweep(t, h.kind) // it has the same runs
-		least, most := math.Inf(1), 0.0 // all locks share one scale
-		shown := whole.only(func(c *sweepCell) bool { return !c.setApart })
-		for _, value := range shown.only(whole.scaleSetters(h.kind)).measured(h.point) {
+		whole, _ := newSweepGrid(s.of(t), h.kind) // it has the same runs
+		least, most := math.Inf(1), 0.0           // all locks share one scale
+		shown := whole.Only(func(c *sweep.Cell) bool { return !c.SetApart })
+		for _, value := range shown.Only(whole.scaleSetters(h.kind)).Values(h.point) {
 			least, most = min(least, value), max(most, value)
 		}
-		for _, lock := range t.locks() {
-			s, err := newSweep(t.only(func(c *sweepCell) bool { return c.Lock == lock }), h.kind)
+		for _, lock := range t.Locks() {
+			grid, err := newSweepGrid(s.of(t.Only(func(c *sweep.Cell) bool { return c.Lock == lock })), h.kind)
 			if err != nil || most == 0 || least <= 0 && h.kind.y.logarithmic {
 				continue
 			}
-			s.values, s.others, s.full = whole.values, whole.others, whole.full
+			grid.values, grid.others, grid.full = whole.values, whole.others, whole.full
 			name := h.name
-			if !t.oneLock() {
+			if !t.OneLock() {
 				name += " " + lock
 			}
-			all = append(all, NamedFigure{name, h.draw(s, h.scale(least, most))})
+			all = append(all, NamedFigure{name, h.draw(grid, h.scale(least, most))})
 		}
 	}
 	return all
 }
 
-func (s *sweep) heats() (all []heat) {
+func (s *sweepGrid) heats() (all []heat) {
 	for _, name := range mappedKinds {
 		k := kindNamed(name)
-		h := heat{kind: k, name: name + "-map", title: s.label(name, k.y.label), point: k.point, text: k.valueText}
-		if name != violatedKind {
+		h := heat{kind: k, name: name + "-map", title: s.Label(name, k.y.label), point: k.Point, text: k.valueText}
+		if name != sweep.Violated {
 			all = append(all, h)
 			continue
 		}
-		for _, find := range s.first.finds() {
+		for _, find := range s.first.Finds() {
 			share := h
 			if find != s.first.Find {
 				share.name += " " + find
 			}
-			share.title, share.point = s.label(name, s.label(find, "runs with "+findWords(find))), shareShowing(find)
+			share.title, share.point = s.Label(name, s.Label(find, "runs with "+wording.Find(find))), sweep.ShareShowing(find)
 			share.text, share.find = shareText, find
 			all = append(all, share)
 		}
@@ -83,12 +87,7 @@ func (s *sweep) heats() (all []heat) {
 	return all
 }
 
-func rounded(v float64, digits int) float64 {
-	v, _ = strconv.ParseFloat(strconv.FormatFloat(v, 'g', digits, 64), 64)
-	return v
-}
-
-func threeDigits(v float64) string { return strconv.FormatFloat(rounded(v, 3), 'f', -1, 64) }
+func threeDigits(v float64) string { return strconv.FormatFloat(stats.Round(v, 3), 'f', -1, 64) }
 
 // shareText is a whole percentage that is 0 or 100 only if the share is.
 func shareText(share float64) string {
@@ -105,7 +104,7 @@ func shareText(share float64) string {
 // scale covers the values of all locks, so that their maps compare. That of a share goes from none to all.
 func (h heat) scale(least, most float64) *colorBar {
 	switch {
-	case h.kind.name == violatedKind:
+	case h.kind.Name == sweep.Violated:
 		return &colorBar{high: 1, text: h.text, shade: violationShade}
 	case h.kind.y.logarithmic:
 		return &colorBar{low: least, high: max(most, 2*least), logarithmic: true, text: h.text, shade: measureShade}
@@ -114,35 +113,36 @@ func (h heat) scale(least, most float64) *colorBar {
 }
 
 // draw prints the value in each cell, on the shade that the scale has for it.
-func (h heat) draw(s *sweep, scale *colorBar) *Figure {
+func (h heat) draw(s *sweepGrid, scale *colorBar) *Figure {
 	second, _, _ := strings.Cut(s.first.Besides, "=")
 	var rows []sweepValue
 	for _, text := range s.others {
 		rows = append(rows, sweepValue{text: strings.TrimPrefix(text, second+"=")})
 	}
-	lock := s.label(s.first.Lock, s.first.Lock)
+	lock := s.Label(s.first.Lock, s.first.Lock)
 	scale.name = lock + ": " + h.title
 	f := &Figure{
 		title: scale.name, scale: scale, caption: h.note(s) + "Scenario " + s.first.Scenario + ".",
 		x: ordinalAxis(s.valueLabels(s.first.Quantity, s.values)), y: ordinalAxis(s.valueLabels(second, rows)),
 		rows: [][]string{append(
-			[]string{"implementation", s.first.Quantity, second, h.kind.column, "ci_low", "ci_high", "runs"}, variedColumns...)},
+			[]string{"implementation", s.first.Quantity, second, h.kind.Column, "ci_low", "ci_high", "runs"},
+			sweep.VariedColumns...)},
 	}
 	fewer, intervals := 0, false
-	for _, c := range s.cells {
+	for _, c := range s.Cells {
 		e, known := h.point(c)
-		if !known || c.setApart {
+		if !known || c.SetApart {
 			continue
 		}
 		row := slices.Index(s.others, c.Besides)
 		at := plotter.XY{X: float64(slices.Index(s.values, sweepValue{c.Value, c.Number})), Y: float64(row)}
-		if e.runs < s.full {
+		if e.Runs < s.full {
 			fewer++
 		}
-		intervals = intervals || h.kind.quantile > 0 && e.low < e.high
-		f.series = append(f.series, scale.cell(at, e.value, h.texts(c, e, s.full)))
-		f.rows = append(f.rows, slices.Concat([]string{lock, c.Value, rows[row].text}, decimalsOf(e.value, e.low, e.high),
-			[]string{strconv.Itoa(e.runs)}, variedCells(c.Value, c.Besides)))
+		intervals = intervals || h.kind.Quantile > 0 && e.Low < e.High
+		f.series = append(f.series, scale.cell(at, e.Value, h.texts(c, e, s.full)))
+		f.rows = append(f.rows, slices.Concat([]string{lock, c.Value, rows[row].text}, decimalsOf(e.Value, e.Low, e.High),
+			[]string{strconv.Itoa(e.Runs)}, sweep.VariedCells(c.Value, c.Besides)))
 	}
 	f.fitRows(len(rows))
 	missing := len(rows)*len(s.values) - len(f.series)
@@ -155,7 +155,7 @@ func (h heat) draw(s *sweep, scale *colorBar) *Figure {
 		f.note += " Ranges are 95 % confidence intervals."
 	}
 	f.note += s.lackOfIntervals(h.kind)
-	if s.some(func(c *sweepCell) bool { return c.setApart }) {
+	if s.Some(func(c *sweep.Cell) bool { return c.SetApart }) {
 		const without = " Where only some runs were stuck, the value is that of the others."
 		f.caption, f.note = f.caption+without, f.note+without
 	}
@@ -175,37 +175,37 @@ func (f *Figure) fitRows(rows int) {
 	}
 }
 
-func (h heat) note(s *sweep) string {
-	if h.kind.quantile > 0 {
+func (h heat) note(s *sweepGrid) string {
+	if h.kind.Quantile > 0 {
 		return s.percentilesNote(h.kind) + " "
 	}
-	return h.kind.note + findNote([]string{h.find})
+	return h.kind.note + wording.FindNote([]string{h.find})
 }
 
 // texts are the lines of a cell: its value, and what that rests on.
-func (h heat) texts(c *sweepCell, e estimate, full int) []placedText {
-	texts := []placedText{{text: h.text(e.value) + c.mark()}}
-	if e.atLeast {
+func (h heat) texts(c *sweep.Cell, e stats.Estimate, full int) []placedText {
+	texts := []placedText{{text: h.text(e.Value) + c.ShortRunMark()}}
+	if e.AtLeast {
 		texts[0].text = ">" + texts[0].text
 	}
-	if h.kind.name == violatedKind {
+	if h.kind.Name == sweep.Violated {
 		found := c.FoundBy[h.find]
 		return append(texts, placedText{
-			text: fmt.Sprintf("%d of %d", found, e.runs), narrow: fmt.Sprintf("%d/%d", found, e.runs),
+			text: fmt.Sprintf("%d of %d", found, e.Runs), narrow: fmt.Sprintf("%d/%d", found, e.Runs),
 		})
 	}
-	flawed := h.kind.flawsOf(c)
+	flawed := h.kind.FlawsOf(c)
 	for _, f := range flawed {
-		texts = append(texts, placedText{text: f.word})
+		texts = append(texts, placedText{text: f.Word})
 	}
-	if c.stuckGroup != nil {
-		texts = append(texts, placedText{text: fmt.Sprintf("%d stuck", c.stuckGroup.Measured)})
-		full -= c.stuckGroup.Measured
-	} else if len(flawed) == 0 && h.kind.quantile > 0 && e.low < e.high { // the words of flaws leave it no room
-		interval := spanWords(h.text(e.low), h.text(e.high))
+	if c.StuckGroup != nil {
+		texts = append(texts, placedText{text: fmt.Sprintf("%d stuck", c.StuckGroup.Measured)})
+		full -= c.StuckGroup.Measured
+	} else if len(flawed) == 0 && h.kind.Quantile > 0 && e.Low < e.High { // the words of flaws leave it no room
+		interval := wording.Span(h.text(e.Low), h.text(e.High))
 		texts = append(texts, placedText{text: interval, narrow: strings.Replace(interval, " to ", "-", 1), optional: true})
 	}
-	if fewer := fewerRuns(e.runs, full); fewer != "" {
+	if fewer := fewerRuns(e.Runs, full); fewer != "" {
 		texts = append(texts, placedText{text: fewer})
 	}
 	return texts

@@ -14,6 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/reports/wording"
 )
 
 // The places of holds and of leases within a lane of height 1.
@@ -209,7 +210,9 @@ func (d *holding) rows() [][]string {
 		if m.process >= 0 {
 			process = strconv.Itoa(m.process)
 		}
-		rows = append(rows, []string{m.kind, machine, process, secondsOf(int64(m.from)), secondsOf(int64(m.to)), m.detail})
+		rows = append(rows, []string{
+			m.kind, machine, process, wording.Seconds(int64(m.from)), wording.Seconds(int64(m.to)), m.detail,
+		})
 	}
 	return rows
 }

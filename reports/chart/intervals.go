@@ -12,21 +12,24 @@ import (
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/chronicle"
+	"github.com/picklock-dev/picklock/reports/stats"
+	"github.com/picklock-dev/picklock/reports/sweep"
+	"github.com/picklock-dev/picklock/reports/wording"
 )
 
 // factorsOf computes the intervals of percentiles over saved runs. A shrunk run or a repeated seed is no independent
 // observation, so with one of those there are none.
-func factorsOf(samples []Sample, take func(*measure.Run) measure.Distribution, percentiles []int) factors {
-	var dealt batches
+func factorsOf(samples []Sample, take func(*measure.Run) measure.Distribution, percentiles []int) stats.Factors {
+	var dealt stats.Batches
 	seen := map[uint64]bool{}
 	for i, s := range samples {
 		if len(samples) == 1 || chronicle.Shrunk(&s.Header) || seen[s.Header.Seed] {
-			return factors{}
+			return stats.Factors{}
 		}
 		seen[s.Header.Seed] = true
-		dealt.add(i, take(s.Run), nil)
+		dealt.Add(i, take(s.Run), nil)
 	}
-	return dealt.factors(percentiles)
+	return dealt.Factors(percentiles)
 }
 
 // intervalColumns names the CSV columns of the number of runs and of the intervals of percentiles.
@@ -43,7 +46,7 @@ func intervalCells(ns int64, factor float64) []string {
 	if factor == 0 || ns == 0 {
 		return []string{"", ""}
 	}
-	return []string{decimal(float64(ns)/factor/1e9, 9), decimal(float64(ns)*factor/1e9, 9)}
+	return []string{wording.Decimal(float64(ns)/factor/1e9, 9), wording.Decimal(float64(ns)*factor/1e9, 9)}
 }
 
 // median is that percentile in thousandths.
@@ -67,7 +70,7 @@ func (b *intervalBars) add(s *series, ns int64, factor, y float64) {
 		return
 	}
 	b.drawn++
-	at, shown, x := onAxis(ns), math.Min(factor, 10), &b.figure.x
+	at, shown, x := stats.AxisSeconds(ns), math.Min(factor, 10), &b.figure.x
 	ends := plotter.XYs{{X: at / shown, Y: y}, {X: at * shown, Y: y}}
 	if shown < factor {
 		s.uncapped = append(s.uncapped, ends...)
@@ -99,4 +102,31 @@ func (b *intervalBars) explain(all []pooled) {
 	if b.drawn > 0 {
 		b.figure.caption += " The intervals are from batches of runs."
 	}
+}
+
+const notRecordedNote = " Confidence intervals were not recorded."
+
+// percentilesNote says how the percentiles of the wait and their intervals were estimated.
+func (s *sweepGrid) percentilesNote(k *sweepKind) string {
+	if !s.Some(func(c *sweep.Cell) bool { return c.WaitFactor(k.Quantile) > 0 }) {
+		return waitsNote + s.lackOfIntervals(k)
+	}
+	return waitsNote + " The 95 % confidence intervals are from batches of runs." + s.lackOfIntervals(k)
+}
+
+// lackOfIntervals says why percentiles have no interval; "" if all have one, or if the kind shows none.
+func (s *sweepGrid) lackOfIntervals(k *sweepKind) string {
+	if k.Quantile == 0 {
+		return ""
+	}
+	points := s.Only(func(c *sweep.Cell) bool { return !c.Real && !c.SetApart && c.HasWaits() })
+	switch without := len(points.Only(func(c *sweep.Cell) bool { return c.WaitFactor(k.Quantile) == 0 }).Cells); {
+	case without == 0:
+		return ""
+	case without < len(points.Cells):
+		return " Too few runs or waits for an interval at " + quantity.Plural(without, "point") + "."
+	case !s.Some(func(c *sweep.Cell) bool { return c.WaitFactors != nil }):
+		return notRecordedNote
+	}
+	return " Too few runs or waits for confidence intervals."
 }

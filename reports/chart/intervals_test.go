@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
@@ -26,7 +27,23 @@ func intervalIn(f *Figure, percentile string) (low, high float64) {
 	return low, high
 }
 
-func drawSweep(t *testing.T, totals *SweepTotals, kind string) *Figure {
+// logNormalSweep has one point with log-normal waits and handoff times. Each run has a level of its own, so that its
+// values depend on each other.
+func logNormalSweep(random *rand.Rand, runs, waits int) *Sweep {
+	var all []measure.SweepRun
+	for range runs {
+		level, summary := 0.3*random.NormFloat64(), &measure.Summary{}
+		for range waits {
+			summary.Waits = append(summary.Waits, int64(1e7*math.Exp(level+0.4*random.NormFloat64())))
+		}
+		slices.Sort(summary.Waits)
+		summary.HandOverTimes = summary.Waits
+		all = append(all, measure.SweepRun{Summary: summary})
+	}
+	return totalsOf(all)
+}
+
+func drawSweep(t *testing.T, totals *Sweep, kind string) *Figure {
 	t.Helper()
 	f, err := totals.Draw(kind)
 	if err != nil {
@@ -44,7 +61,7 @@ func TestDistributionIntervalsCover(t *testing.T) {
 	} {
 		random, covered := rand.New(rand.NewPCG(1, 2)), map[string]int{}
 		for range trials {
-			f := drawSweep(t, &SweepTotals{cells: []*sweepCell{waitsCell(random, 5, 60)}}, kind)
+			f := drawSweep(t, logNormalSweep(random, 5, 60), kind)
 			for name, z := range normal {
 				truth := 0.01 * math.Exp(0.5*z)
 				if low, high := intervalIn(f, name); low <= truth && truth <= high {
@@ -62,12 +79,12 @@ func TestDistributionIntervalsCover(t *testing.T) {
 }
 
 func TestSavedSweepKeepsIntervals(t *testing.T) {
-	totals := &SweepTotals{cells: []*sweepCell{waitsCell(rand.New(rand.NewPCG(1, 2)), 3, 100)}}
+	totals := logNormalSweep(rand.New(rand.NewPCG(1, 2)), 3, 100)
 	var saved bytes.Buffer
 	if err := totals.Save(&saved); err != nil {
 		t.Fatal(err)
 	}
-	read, err := ReadSweep(saved.Bytes())
+	read, err := readSweep(saved.Bytes())
 	if err != nil {
 		t.Fatal(err)
 	}

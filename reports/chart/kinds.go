@@ -1,8 +1,6 @@
 package chart
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"slices"
@@ -13,9 +11,9 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
-	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 	"github.com/picklock-dev/picklock/reports/spacetime"
+	"github.com/picklock-dev/picklock/reports/stats"
 	"github.com/picklock-dev/picklock/reports/story"
 )
 
@@ -100,7 +98,7 @@ func DrawPlot(kind string, samples ...Sample) (*Figure, error) {
 }
 
 // tell adds to the caption which runs are shown.
-func (f *Figure) tell(t tally) { f.caption = strings.TrimSpace(f.caption + " " + t.String()) }
+func (f *Figure) tell(t stats.Tally) { f.caption = strings.TrimSpace(f.caption + " " + t.String()) }
 
 // ofOneRun makes a kind of plot of what draws one run.
 func ofOneRun(draw func(Sample) (*Figure, error)) func([]Sample) (*Figure, error) {
@@ -123,69 +121,21 @@ func overTime(draw func(Sample) (*Figure, error)) func([]Sample) (*Figure, error
 	})
 }
 
-// tally says which runs a figure is about.
-type tally struct {
-	seeds         seedSet
-	configuration string
-	runs          int
-	shrunk        int // their seeds mean nothing
-	failed        int // could not be finished
-	results       map[checker.Result]int
-}
-
-func tallyOf(samples []Sample) tally {
-	t := tally{runs: len(samples), results: map[checker.Result]int{}}
+func tallyOf(samples []Sample) stats.Tally {
+	t := stats.Tally{Runs: len(samples), Results: map[checker.Result]int{}}
 	var parts []string
 	for _, s := range samples {
 		if chronicle.Shrunk(&s.Header) {
-			t.shrunk++
+			t.Shrunk++
 		} else {
-			t.seeds.add(s.Header.Seed, s.Header.Seed)
+			t.Seeds.Add(s.Header.Seed, s.Header.Seed)
 		}
-		t.results[s.Result]++
+		t.Results[s.Result]++
 		h := &s.Header
 		parts = append(parts, h.Scenario, h.Implementation, h.Transport, h.Lock, h.Lease.String())
 	}
-	t.configuration = fingerprint(parts)
+	t.Configuration = stats.Fingerprint(parts)
 	return t
-}
-
-// fingerprint tells configurations apart: eight hexadecimal digits.
-func fingerprint(parts []string) string {
-	slices.Sort(parts)
-	sum := sha256.Sum256([]byte(strings.Join(slices.Compact(parts), "\x00")))
-	return hex.EncodeToString(sum[:4])
-}
-
-// String is a sentence or two for the caption.
-func (t tally) String() string {
-	noun := "Seed "
-	seeds := t.seeds.String()
-	if strings.ContainsAny(seeds, "-,") {
-		noun = "Seeds "
-	}
-	text := noun + seeds + ", " + quantity.Plural(int64(t.runs), "run")
-	if t.shrunk > 0 && len(t.seeds) == 0 {
-		text = quantity.Plural(t.shrunk, "shrunk run")
-	} else if t.shrunk > 0 {
-		text += fmt.Sprintf(", %d of them shrunk", t.shrunk)
-	}
-	if t.failed > 0 {
-		text += fmt.Sprintf(", %d unfinished and excluded", t.failed)
-	}
-	for _, r := range []struct {
-		result checker.Result
-		words  string
-	}{
-		{checker.Violated, "with a violation of any property"},
-		{checker.Unknown, "unknown"},
-		{"", "not checked"},
-	} {
-		if n := t.results[r.result]; n > 0 {
-			text += fmt.Sprintf(", %d %s", n, r.words)
-		}
-	}
-	return text + "; configuration " + t.configuration + "."
 }
 
 // group is the runs of one implementation.
@@ -219,11 +169,11 @@ func groups(samples []Sample) []group {
 // pooled is the values of one lock over all of its runs.
 type pooled struct {
 	name string
-	*histogram
+	*stats.Histogram
 
-	unfinished *histogram // waits that had not ended
+	unfinished *stats.Histogram // waits that had not ended
 	runs       int
-	factors    factors
+	factors    stats.Factors
 	words      string // its name in a figure
 	look       draw.LineStyle
 }
@@ -233,11 +183,11 @@ func pool(samples []Sample, take func(*measure.Run) measure.Distribution, percen
 	var all []pooled
 	var names []string
 	for _, g := range groups(samples) {
-		values := &histogram{exact: true}
+		values := &stats.Histogram{Exact: true}
 		for _, s := range g.samples {
-			values.addAll(take(s.Run))
+			values.AddAll(take(s.Run))
 		}
-		d := pooled{g.name, values, &histogram{}, len(g.samples), nil, g.name, curve(len(all))}
+		d := pooled{g.name, values, &stats.Histogram{}, len(g.samples), nil, g.name, curve(len(all))}
 		if len(percentiles) > 0 {
 			d.factors = factorsOf(g.samples, take, percentiles)
 		}
@@ -252,7 +202,7 @@ func pool(samples []Sample, take func(*measure.Run) measure.Distribution, percen
 
 func total(all []pooled) (n int) {
 	for _, d := range all {
-		n += d.n
+		n += d.N
 	}
 	return n
 }
@@ -289,7 +239,7 @@ func distributionRows(column string, all []pooled, render func(int64) string) []
 			seen += n
 			rows = append(rows, []string{
 				d.name, render(v), strconv.Itoa(n),
-				strconv.FormatFloat(float64(seen)/float64(d.n), 'f', 6, 64),
+				strconv.FormatFloat(float64(seen)/float64(d.N), 'f', 6, 64),
 			})
 		}
 	}

@@ -213,7 +213,7 @@ func TestHostileNames(t *testing.T) {
 		"<script>alert(\"1\")</script>&amp;", "two\nlines", "\x1b[31mred\x1b[0m\u202etfel", "../../etc/passwd",
 		strings.Repeat("long name ", 30), strings.Repeat("W", 400), "nul\x00", "",
 	}
-	sweep, other := sweepOf(t), sampleOf(t, busy(4, 60, "plain"), "")
+	swept, other := sweepOf(t), sampleOf(t, busy(4, 60, "plain"), "")
 	for _, name := range names {
 		h := busy(4, 60, name)
 		h.Header.Scenario, h.Header.Lock = name, name
@@ -232,11 +232,11 @@ func TestHostileNames(t *testing.T) {
 				}
 			}
 		}
-		for i := range sweep {
-			sweep[i].Scenario, sweep[i].Knobs = name, name
+		for i := range swept {
+			swept[i].Scenario, swept[i].Knobs = name, name
 		}
 		for _, kind := range mutexKinds() {
-			f, err := totalsOf(sweep).Draw(kind)
+			f, err := totalsOf(swept).Draw(kind)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -297,26 +297,6 @@ func TestThinnedDotsStandForAll(t *testing.T) {
 	}
 	if len(outcomes) != 4 {
 		t.Errorf("only the outcomes %v are drawn", outcomes)
-	}
-}
-
-func TestSeedRanges(t *testing.T) {
-	for _, test := range []struct {
-		seeds []uint64
-		want  string
-	}{
-		{nil, ""},
-		{[]uint64{7}, "7"},
-		{[]uint64{3, 1, 2, 2, 9}, "1-3, 9"},
-		{[]uint64{1, 3, 5, 7, 9, 11, 13, 15, 17, 19}, "1, 3, 5, 7, 9, 11, 13, 15 and 2 more"},
-	} {
-		var set seedSet
-		for _, seed := range test.seeds {
-			set.add(seed, seed)
-		}
-		if got := set.String(); got != test.want {
-			t.Errorf("the seeds %v are %q, want %q", test.seeds, got, test.want)
-		}
 	}
 }
 

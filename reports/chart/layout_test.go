@@ -14,6 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/sample"
+	"github.com/picklock-dev/picklock/reports/sweep"
 )
 
 // everyFigure has one figure of each kind.
@@ -32,7 +33,7 @@ func everyFigure(t *testing.T) map[string]*Figure {
 		add("sweep " + kind)(totals.Draw(kind))
 	}
 	totals.Labels = map[string]string{"clients": strings.Repeat("a long label ", 9)}
-	add("long label")(totals.Draw(requestsKind))
+	add("long label")(totals.Draw(sweep.Requests))
 	for _, m := range sparseSweep().HeatMaps() {
 		all[m.Name] = m.Figure
 	}
@@ -162,9 +163,9 @@ var sixLocks = []string{
 }
 
 // crowdedSweep has an axis that is not to scale. Its locks lie close together, and some runs are unsafe or stuck.
-func crowdedSweep(t *testing.T, locks []string, besides ...string) *SweepTotals {
+func crowdedSweep(t *testing.T, locks []string, besides ...string) *Sweep {
 	measured := sampleOf(t, busy(4, 160, ""), "").Summary()
-	totals := &SweepTotals{}
+	var runs []measure.SweepRun
 	for i, lock := range locks {
 		for _, other := range besides {
 			for k, value := range []string{"-100ms", "0s", "1ms", "5ms", "20ms", "100ms", "300ms"} {
@@ -186,12 +187,12 @@ func crowdedSweep(t *testing.T, locks []string, besides ...string) *SweepTotals 
 						run.Result, run.Shown = checker.Violated, []string{"mutual-exclusion"}
 						m.Overlaps, m.MostHolders = measure.Distribution{int64(4+i) * 1e6}, 2
 					}
-					totals.count(&run)
+					runs = append(runs, run)
 				}
 			}
 		}
 	}
-	return totals
+	return totalsOf(runs)
 }
 
 func TestLayoutWithOneLockAndWithSix(t *testing.T) {
@@ -245,7 +246,7 @@ func TestCrowdedFiguresAreRecognized(t *testing.T) {
 }
 
 func TestHeightAndNotes(t *testing.T) {
-	f := drawnKind(t, throughputKind, totalsOf(mixedSweep(violating(4, "lost-wakeup")))).ForPaper(85*vg.Millimeter, "")
+	f := drawnKind(t, sweep.Throughput, totalsOf(mixedSweep(violating(4, "lost-wakeup")))).ForPaper(85*vg.Millimeter, "")
 	bare := f.WithoutNotes()
 	for _, want := range []vg.Length{55 * vg.Millimeter, 200 * vg.Millimeter} {
 		if got := bare.WithHeight(want).Height(); math.Abs(float64(got-want)) > 1e-6 {
@@ -256,8 +257,8 @@ func TestHeightAndNotes(t *testing.T) {
 		t.Errorf("the least height with notes is %v, and the usual one %v", least, f.Height())
 	}
 	texts := drawnTexts(bare)
-	labelled := slices.Contains(texts, stuckFlaw.legend) && slices.Contains(texts, "[4], 1 of 4 runs")
-	if len(markedAs(bare, stuckFlaw)) != 1 || !labelled {
+	labelled := slices.Contains(texts, flawMarks[sweep.StuckFlaw].legend) && slices.Contains(texts, "[4], 1 of 4 runs")
+	if len(markedAs(bare, sweep.StuckFlaw)) != 1 || !labelled {
 		t.Errorf("without notes, the stuck run is not marked: %q", texts)
 	}
 	if shown := strings.Join(texts, " "); strings.Contains(shown, f.flaws) || !strings.Contains(bare.Notes(), f.flaws) {
@@ -275,7 +276,7 @@ func TestSelect(t *testing.T) {
 		"a/bc:y=2:x=11": {"a/bc, x=11 y=2"}, "a/bc:x=2": nil, "a": nil, "": nil, "a/b,other": nil,
 	} {
 		selected, err := totalsOf(runs).Select(strings.Split(names, ","))
-		if (err != nil) != (want == nil) || err == nil && !slices.Equal(selected.locks(), want) {
+		if (err != nil) != (want == nil) || err == nil && !slices.Equal(selected.Locks(), want) {
 			t.Errorf("%q selects %v (%v), want %q", names, selected, err, want)
 		} else if names == "a/b" && strings.Contains(selected.Incomplete(), "a/bc") {
 			t.Errorf("a lock that was left out is named: %s", selected.Incomplete())

@@ -6,33 +6,21 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/reports/wording"
 )
-
-// This file has the warnings of figures whose runs were made with the leniency of a gate.
-
-// GateViewWarning is what a figure says if its runs were checked as a CI check does.
-const GateViewWarning = "As a CI check sees it: excused overlaps are not counted, and a holder can be stopped at the " +
-	"end of its lease."
 
 // WithWarning returns the figure with a sentence that all its forms show.
 func (f *Figure) WithWarning(sentence string) *Figure {
 	warned := *f
-	warned.warning = sentences(f.warning, sentence)
+	warned.warning = wording.Sentences(f.warning, sentence)
 	return &warned
 }
 
 // WithRemark returns the figure with a further sentence in its caption.
 func (f *Figure) WithRemark(sentence string) *Figure {
 	remarked := *f
-	remarked.caption = sentences(f.caption, sentence)
+	remarked.caption = wording.Sentences(f.caption, sentence)
 	return &remarked
-}
-
-func (t *SweepTotals) leniencyWarning() string {
-	if t.some(func(c *sweepCell) bool { return c.GateView }) {
-		return GateViewWarning
-	}
-	return ""
 }
 
 // stoppedHoldersWarning is for runs of a gate, whose holds can be shorter than their work.

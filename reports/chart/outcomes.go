@@ -11,6 +11,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/reports/wording"
 )
 
 // outcomePlot draws the outcomes of calls over time, with a strip for each operation.
@@ -57,7 +58,7 @@ func outcomePlot(s Sample) (*Figure, error) {
 					continue
 				}
 				f.rows = append(f.rows, []string{
-					name, secondsOf(int64(from)), secondsOf(int64(from + width)), o.outcome.String(), strconv.Itoa(calls),
+					name, wording.Seconds(int64(from)), wording.Seconds(int64(from + width)), o.outcome.String(), strconv.Itoa(calls),
 				})
 				top := bottom + full*float64(calls)/float64(most[i])
 				right := min((from + width*9/10).Seconds(), f.x.high)

@@ -10,7 +10,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/picklock-dev/picklock/internal/base/quantity"
-	"github.com/picklock-dev/picklock/reports/chart/formula"
+	"github.com/picklock-dev/picklock/reports/formula"
 )
 
 // phaseCurve is a predicted threshold: one quantity as a function of the other, in the numbers of their axes.

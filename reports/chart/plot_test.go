@@ -15,6 +15,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/sample"
+	"github.com/picklock-dev/picklock/reports/wording"
 )
 
 // drawn is a figure in all its forms.
@@ -218,7 +219,7 @@ func TestTicks(t *testing.T) {
 		{0.0000008, 12, "1 µs,10 µs,100 µs,1 ms,10 ms,100 ms,1 s,10 s"},
 	} {
 		var got []string
-		for _, tick := range logarithmicTicks(durationLabel).Ticks(test.low, test.high) {
+		for _, tick := range logarithmicTicks(wording.Duration).Ticks(test.low, test.high) {
 			if tick.Label != "" {
 				got = append(got, tick.Label)
 			}

@@ -9,10 +9,11 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/reports/sweep"
 )
 
 // rareOverlaps has an overlap in one of 100 runs for each client, with up to three holders.
-func rareOverlaps(change func(*measure.SweepRun)) *SweepTotals {
+func rareOverlaps(change func(*measure.SweepRun)) *Sweep {
 	var runs []measure.SweepRun
 	for _, clients := range []int{2, 4, 6} {
 		for seed := range 100 {
@@ -39,7 +40,7 @@ func TestPredictionIsDrawnAndTabulated(t *testing.T) {
 	if err := totals.Predict("clients * latency / 40ms"); err != nil {
 		t.Fatal(err)
 	}
-	f := drawnKind(t, violatedKind, totals)
+	f := drawnKind(t, sweep.Violated, totals)
 	want := []string{"0.100000", "0.200000", "0.300000"}
 	if got := column(f.rows, "share_of_runs")[3:]; !slices.Equal(got, want) {
 		t.Errorf("the CSV predicts %v, want %v", got, want)
@@ -50,7 +51,7 @@ func TestPredictionIsDrawnAndTabulated(t *testing.T) {
 		}
 	}
 	checkLayout(t, "prediction", f)
-	if rows := drawnKind(t, throughputKind, totals).rows; len(rows) != 4 {
+	if rows := drawnKind(t, sweep.Throughput, totals).rows; len(rows) != 4 {
 		t.Errorf("another plot has the rows %v", rows)
 	}
 	for _, mistake := range []string{"handoff=x", "work", "1/(clients-4)^2", "-x"} {
@@ -61,7 +62,7 @@ func TestPredictionIsDrawnAndTabulated(t *testing.T) {
 }
 
 func TestSmallSharesFillTheirAxis(t *testing.T) {
-	if y := drawnKind(t, violatedKind, rareOverlaps(nil)).y; y.high < 0.06 || y.high > 0.2 || y.low < -0.01 {
+	if y := drawnKind(t, sweep.Violated, rareOverlaps(nil)).y; y.high < 0.06 || y.high > 0.2 || y.low < -0.01 {
 		t.Errorf("shares of up to 6 %% have an axis from %v to %v", y.low, y.high)
 	}
 }
@@ -95,7 +96,7 @@ func TestLenientSweepsWarn(t *testing.T) {
 		if c.old {
 			totals = asFormat1(t, totals, `"spans_waits":true`)
 		}
-		if warning := drawnKind(t, violatedKind, reread(t, totals)).warning; (warning != "") != c.warns {
+		if warning := drawnKind(t, sweep.Violated, reread(t, totals)).warning; (warning != "") != c.warns {
 			t.Errorf("%s: the warning is %q", name, warning)
 		}
 	}

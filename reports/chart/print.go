@@ -4,6 +4,8 @@ import (
 	"cmp"
 
 	"gonum.org/v1/plot/vg"
+
+	"github.com/picklock-dev/picklock/reports/wording"
 )
 
 // leastPlotHeight has room for a title, the axes, their labels and a few ticks.
@@ -31,7 +33,7 @@ func (f *Figure) WithoutNotes() *Figure {
 }
 
 // Notes is the text that a figure for paper has below its legend, unless it is drawn WithoutNotes.
-func (f *Figure) Notes() string { return sentences(f.warning, f.flaws, f.note+f.unlabelled()) }
+func (f *Figure) Notes() string { return wording.Sentences(f.warning, f.flaws, f.note+f.unlabelled()) }
 
 // bodyHeight is that of the plot or diagram with its title. Around is what the rest of the figure takes up.
 func (f *Figure) bodyHeight(width, around, scale vg.Length) vg.Length {

@@ -5,6 +5,9 @@ import (
 	"fmt"
 	"math"
 	"slices"
+
+	"github.com/picklock-dev/picklock/reports/sweep"
+	"github.com/picklock-dev/picklock/reports/wording"
 )
 
 // Scale is that of an axis. With the zero value the figure chooses.
@@ -26,14 +29,14 @@ func ParseScale(text string) (Scale, error) {
 
 // scales chooses those of a plot over the quantity. Both axes get the same by default, since linear growth looks
 // exponential over a logarithmic axis, and like saturation on one. Only a share, which cannot grow, stays linear.
-func (s *sweep) scales(k *sweepKind, values []float64) (x, y Scale) {
+func (s *sweepGrid) scales(k *sweepKind, values []float64) (x, y Scale) {
 	logX, logY := suitsLogarithm(s.values), !slices.ContainsFunc(values, func(v float64) bool { return v <= 0 })
 	switch both := cmp.Or(s.XScale, s.YScale); {
 	case k.share && both == "" && inEqualSteps(s.values):
 		x, y = Linear, Linear
 	case k.share:
 		y = Linear
-	case k.name == holdersKind && both == "": // they are few
+	case k.Name == sweep.Holders && both == "": // they are few
 		y = Linear
 		if spreadEvenly(s.values) {
 			x = Linear
@@ -59,8 +62,8 @@ func (a axis) on(scale Scale) axis {
 	case scale == Logarithmic && isCount && step == wholeNumbers:
 		a.ticks, a.logarithmic = logarithmicCounts{}, true
 	case scale == Logarithmic && !logarithmic:
-		if label = countLabel; a.percent {
-			label = func(share float64) string { return countLabel(100*share) + " %" }
+		if label = wording.Count; a.percent {
+			label = func(share float64) string { return wording.Count(100*share) + " %" }
 		}
 		a.ticks, a.logarithmic = label, true
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 	"github.com/picklock-dev/picklock/reports/story"
+	"github.com/picklock-dev/picklock/reports/wording"
 )
 
 // mostSequenceSteps is far above the length of any counterexample, and bounds the figure of an edited file.
@@ -173,7 +174,7 @@ func (s *sequence) table() [][]string {
 	for i := range s.story.Steps {
 		step := &s.story.Steps[i]
 		rows = append(rows, []string{
-			strconv.Itoa(step.Number), secondsOf(int64(step.Time)), machineOf(step), step.Server, step.Command, step.Reply,
+			strconv.Itoa(step.Number), wording.Seconds(int64(step.Time)), machineOf(step), step.Server, step.Command, step.Reply,
 			step.Text,
 		})
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/reports/sweep"
 )
 
 func TestSeverityAndUnknownRuns(t *testing.T) {
@@ -36,12 +37,12 @@ func TestSeverityAndUnknownRuns(t *testing.T) {
 	if err := totalsOf(runs).Save(&saved); err != nil {
 		t.Fatal(err)
 	}
-	totals, err := ReadSweep(saved.Bytes())
+	totals, err := readSweep(saved.Bytes())
 	if err != nil {
 		t.Fatal(err)
 	}
 	for kind, want := range map[string][]string{ // clients, value and runs of the only point
-		violatedKind: {"3", "0.666667", "3"}, overlapKind: {"3", "0.003000", "2"}, holdersKind: {"3", "2.500000", "2"},
+		sweep.Violated: {"3", "0.666667", "3"}, overlapKind: {"3", "0.003000", "2"}, holdersKind: {"3", "2.500000", "2"},
 	} {
 		f, err := totals.Draw(kind)
 		if err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/sample"
+	"github.com/picklock-dev/picklock/reports/sweep"
 )
 
 // sweepOf is a sweep over clients of two locks with two seeds each. One run has failed, one has broken a guarantee.
@@ -40,6 +41,44 @@ func sweepOf(t testing.TB) []measure.SweepRun {
 	runs[1].Summary.Overlaps, runs[1].Summary.MostHolders = measure.Distribution{4e6}, 2
 	runs[2].Summary, runs[2].Result, runs[2].Error = nil, "", "it stood still"
 	return runs
+}
+
+// withRuns adds runs, and returns the totals for drawing.
+func withRuns(all *sweep.Accumulator, runs []measure.SweepRun) *Sweep {
+	for _, run := range runs {
+		err := all.Add(run)
+		if err != nil {
+			panic(err) // there is no table to write
+		}
+	}
+	return &Sweep{Totals: all.Totals()}
+}
+
+func totalsOf(runs []measure.SweepRun) *Sweep { return withRuns(&sweep.Accumulator{}, runs) }
+
+func readSweep(text []byte) (*Sweep, error) {
+	totals, err := sweep.Read(text)
+	return &Sweep{Totals: totals}, err
+}
+
+func summaryOf(t *testing.T, totals *Sweep) [][]string {
+	t.Helper()
+	var text bytes.Buffer
+	err := totals.WriteSummary(&text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	rows, err := csv.NewReader(&text).ReadAll()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return rows
+}
+
+func TestEveryMetricHasAFigure(t *testing.T) {
+	if !slices.Equal(SweepKinds(), sweep.MetricNames()) {
+		t.Errorf("the figures are %q, and the metrics %q", SweepKinds(), sweep.MetricNames())
+	}
 }
 
 func TestSweepPlots(t *testing.T) {
@@ -80,7 +119,7 @@ func TestSweepRefuses(t *testing.T) {
 func TestSweepTable(t *testing.T) {
 	runs := sweepOf(t)
 	var text bytes.Buffer
-	totals := SweepTotals{Table: &text}
+	totals := sweep.Accumulator{Table: &text}
 	for _, run := range runs {
 		err := totals.Add(run)
 		if err != nil {

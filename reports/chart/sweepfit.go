@@ -17,9 +17,9 @@ const (
 // bar is the part of a point's interval that an axis makes room for. On a logarithmic one a very wide interval is cut,
 // or it would flatten all lines.
 func (l *lines) bar(p point) (low, high float64) {
-	low, high = p.low, p.high
+	low, high = p.Low, p.High
 	if l.y.logarithmic {
-		low, high = max(low, p.value/10), min(high, p.value*10)
+		low, high = max(low, p.Value/10), min(high, p.Value*10)
 	}
 	return low, min(high, l.ceiling)
 }
@@ -32,9 +32,9 @@ func (l *lines) fitVertical(points []point) error {
 		if !l.setsScale(p.cell) {
 			continue
 		}
-		low, high = min(low, p.value), max(high, p.value)
-		least, most = min(least, p.value), max(most, p.value)
-		if !p.cell.Real && !p.cell.setApart {
+		low, high = min(low, p.Value), max(high, p.Value)
+		least, most = min(least, p.Value), max(most, p.Value)
+		if !p.cell.Real && !p.cell.SetApart {
 			from, to := l.bar(p)
 			low, high = min(low, from), max(high, to)
 		}
@@ -57,13 +57,13 @@ func (l *lines) fitVertical(points []point) error {
 
 // place returns where a point is drawn. One beyond the axes stands at their edge, and gets a label with its value.
 func (l *lines) place(p point) (at plotter.XY, label string) {
-	at = plotter.XY{X: l.x.confined(p.x), Y: l.y.confined(p.value)}
+	at = plotter.XY{X: l.x.confined(p.x), Y: l.y.confined(p.Value)}
 	var values []string
 	if at.X != p.x { // only an axis of throughput leaves points out
 		values = append(values, threeDigits(p.x)+"/s")
 	}
-	if at.Y != p.value {
-		values = append(values, l.kind.valueText(p.value))
+	if at.Y != p.Value {
+		values = append(values, l.kind.valueText(p.Value))
 	}
 	if len(values) == 0 {
 		return at, ""

@@ -5,20 +5,22 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/picklock-dev/picklock/reports/sweep"
 )
 
 // asFormat1 saves totals as a file of format 1 whose cells have some keys, and reads that.
-func asFormat1(t *testing.T, totals *SweepTotals, keys string) *SweepTotals {
+func asFormat1(t *testing.T, totals *Sweep, keys string) *Sweep {
 	t.Helper()
 	old := strings.NewReplacer(`"sweep_format":2`, `"sweep_format":1`, `{"scenario":`, "{"+keys+`,"scenario":`)
-	read, err := ReadSweep([]byte(old.Replace(savedText(t, totals))))
+	read, err := readSweep([]byte(old.Replace(savedText(t, totals))))
 	if err != nil {
 		t.Fatal(err)
 	}
 	return read
 }
 
-func savedText(t *testing.T, totals *SweepTotals) string {
+func savedText(t *testing.T, totals *Sweep) string {
 	t.Helper()
 	var saved bytes.Buffer
 	err := totals.Save(&saved)
@@ -36,7 +38,7 @@ func TestFormat1IsReadAsFormat2(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		totals, err := ReadSweep(text)
+		totals, err := readSweep(text)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -50,13 +52,13 @@ func TestFormat1IsReadAsFormat2(t *testing.T) {
 func TestCaveatsAreInTheFiguresThatTheyConcern(t *testing.T) {
 	fresh := totalsOf(sweepOf(t))
 	totals := reread(t, asFormat1(t, fresh, `"view":"unexcused","spans_waits":true`))
-	for kind, want := range map[string]bool{requestsKind: true, throughputKind: false} {
+	for kind, want := range map[string]bool{sweep.Requests: true, sweep.Throughput: false} {
 		warning := drawnKind(t, kind, totals).warning
 		if strings.Contains(warning, "counted only from") != want {
 			t.Errorf("%s has the warning %q", kind, warning)
 		}
 	}
-	_, err := totals.Draw(meanWaitKind)
+	_, err := totals.Draw(sweep.MeanWait)
 	if err == nil || !strings.Contains(err.Error(), "without it") {
 		t.Errorf("the mean wait was not saved, and the error is %v", err)
 	}

@@ -11,6 +11,11 @@ import (
 
 	"gonum.org/v1/plot/plotter"
 	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/reports/stats"
+	"github.com/picklock-dev/picklock/reports/sweep"
+	"github.com/picklock-dev/picklock/reports/wording"
 )
 
 const (
@@ -20,6 +25,8 @@ const (
 	edgeNote  = " A bar without a cap is cut off."
 	realNote  = " Hollow marks are one run each on a real server; one that was moved aside is tied to its place."
 )
+
+const apartNote = " If only some runs were stuck, they stand apart and the line joins the others."
 
 // The legend's entries for marks that any line can have.
 var (
@@ -33,13 +40,13 @@ type lines struct {
 	*Figure
 
 	kind      *sweepKind
-	setsScale func(*sweepCell) bool // see scaleSetters
-	ceiling   float64               // no value can exceed it
+	setsScale func(*sweep.Cell) bool // see scaleSetters
+	ceiling   float64                // no value can exceed it
 
 	curves         []drawnLine
 	predicted      []series
 	beyond, atEdge int       // marked points that lie beyond the axes, and bars that the axis cuts
-	full           int       // see fullRuns
+	full           int       // see FullRuns
 	fewer, missing int       // simulated points with fewer runs, and with none
 	bars, cut      int       // error bars, and their ends that are not drawn
 	lack           string    // see lackOfIntervals
@@ -58,26 +65,27 @@ type drawnLine struct {
 
 // point is an estimate at its place on the horizontal axis.
 type point struct {
-	estimate
+	stats.Estimate
 
 	x     float64
-	cell  *sweepCell
+	cell  *sweep.Cell
 	label string
 	// flaws are marked at the point.
-	flaws []*flaw
+	flaws []*sweep.Flaw
 	// runsApart counts the stuck runs that have a point of their own at the same value.
 	runsApart int
 }
 
 // newLines begins a chart with the kind's vertical axis.
-func (s *sweep) newLines(k *sweepKind, title string, x, y axis, columns ...string) *lines {
-	if y.label = s.label(k.name, y.label); y.logarithmic {
+func (s *sweepGrid) newLines(k *sweepKind, title string, x, y axis, columns ...string) *lines {
+	if y.label = s.Label(k.Name, y.label); y.logarithmic {
 		y.label += " (log scale)"
 	}
 	f := &Figure{
 		title: title + ": " + s.subject(), x: x, y: y,
 		rows: [][]string{
-			slices.Concat([]string{"implementation", s.first.Quantity, "figure"}, columns, []string{"runs", variedColumns[0]}),
+			slices.Concat([]string{"implementation", s.first.Quantity, "figure"}, columns,
+				[]string{"runs", sweep.VariedColumns[0]}),
 		},
 	}
 	return &lines{
@@ -87,49 +95,39 @@ func (s *sweep) newLines(k *sweepKind, title string, x, y axis, columns ...strin
 }
 
 // overQuantity begins a chart over the quantity that was varied, and returns the places of its values.
-func (s *sweep) overQuantity(k *sweepKind, title string, y axis, measured []float64) (*lines, []float64) {
+func (s *sweepGrid) overQuantity(k *sweepKind, title string, y axis, measured []float64) (*lines, []float64) {
 	xScale, yScale := s.scales(k, measured)
 	x, places := quantityAxis(s.valueLabels(s.first.Quantity, s.values), s.values, xScale)
-	l := s.newLines(k, title, x, y.on(yScale), k.column, "least", "greatest", "ci_low", "ci_high")
+	l := s.newLines(k, title, x, y.on(yScale), k.Column, "least", "greatest", "ci_low", "ci_high")
 	l.places = places
 	l.refusedLog = s.XScale == Logarithmic && !l.x.logarithmic || s.YScale == Logarithmic && !l.y.logarithmic
 	return l, places
 }
 
-// measured lists the values of all points.
-func (t *SweepTotals) measured(of func(*sweepCell) (estimate, bool)) (values []float64) {
-	for _, c := range t.cells {
-		if e, known := of(c); known {
-			values = append(values, e.value)
-		}
-	}
-	return values
-}
-
 // points collects those of a line that are known, and counts the others.
-func (l *lines) points(line sweepLine, places []float64, of func(*sweepCell) (estimate, bool)) (all []point) {
+func (l *lines) points(line sweepLine, places []float64, of func(*sweep.Cell) (stats.Estimate, bool)) (all []point) {
 	l.missing += len(places)
 	for i, c := range slices.Concat(line.cells, line.real) {
 		if c == nil {
 			continue
 		}
 		before := len(all)
-		for _, group := range []*sweepCell{c, c.stuckGroup} {
+		for _, group := range []*sweep.Cell{c, c.StuckGroup} {
 			if group == nil {
 				continue
 			}
 			if e, known := of(group); known {
-				all = append(all, point{estimate: e, x: places[i%len(places)], cell: group})
+				all = append(all, point{Estimate: e, x: places[i%len(places)], cell: group})
 			}
 		}
 		switch added := all[before:]; len(added) {
 		case 0:
 			continue
 		case 1: // it also has the marks of a group without a value
-			added[0].flaws = l.kind.flawsOf(c, c.stuckGroup)
+			added[0].flaws = l.kind.FlawsOf(c, c.StuckGroup)
 		default:
-			added[0].flaws, added[1].flaws = l.kind.flawsOf(c), l.kind.flawsOf(c.stuckGroup)
-			added[0].runsApart = added[1].runs
+			added[0].flaws, added[1].flaws = l.kind.FlawsOf(c), l.kind.FlawsOf(c.StuckGroup)
+			added[0].runsApart = added[1].Runs
 		}
 		if !c.Real {
 			l.missing--
@@ -141,8 +139,8 @@ func (l *lines) points(line sweepLine, places []float64, of func(*sweepCell) (es
 // tabulate adds points to the CSV.
 func (l *lines) tabulate(name, what string, points []point) {
 	for _, p := range points {
-		cells := decimalsOf(p.value, p.least, p.greatest, p.low, p.high)
-		if p.noRange {
+		cells := decimalsOf(p.Value, p.Least, p.Greatest, p.Low, p.High)
+		if p.NoRange {
 			cells[1], cells[2] = "", ""
 		}
 		l.rows = append(l.rows, p.row(name, what, cells))
@@ -153,14 +151,14 @@ func (p point) row(name, what string, values []string) []string {
 	if p.cell.Real {
 		what += " real"
 	}
-	if p.cell.setApart {
+	if p.cell.SetApart {
 		what += " stuck"
 	}
-	if p.atLeast {
+	if p.AtLeast {
 		what += " lower bound"
 	}
 	labels := []string{name, p.cell.Value, strings.TrimSpace(what)}
-	return slices.Concat(labels, values, []string{strconv.Itoa(p.runs), numberCell(p.cell.Value)})
+	return slices.Concat(labels, values, []string{strconv.Itoa(p.Runs), sweep.NumberCell(p.cell.Value)})
 }
 
 func decimalsOf(values ...float64) (texts []string) {
@@ -174,8 +172,8 @@ func decimalsOf(values ...float64) (texts []string) {
 func (l *lines) add(i int, look draw.LineStyle, name string, points []point) {
 	for k := range l.curves {
 		if len(points) > 0 && slices.EqualFunc(l.curves[k].points, points, func(a, b point) bool {
-			return a.x == b.x && a.estimate == b.estimate && a.cell.Real == b.cell.Real &&
-				a.cell.setApart == b.cell.setApart && slices.Equal(a.flaws, b.flaws)
+			return a.x == b.x && a.Estimate == b.Estimate && a.cell.Real == b.cell.Real &&
+				a.cell.SetApart == b.cell.SetApart && slices.Equal(a.flaws, b.flaws)
 		}) {
 			l.curves[k].line.name += " = " + name
 			return
@@ -199,25 +197,25 @@ func (l *lines) drawPoints(c *drawnLine) {
 		at, value := l.place(p)
 		label := looseLabel{at: at, color: legible(color)}
 		for _, f := range p.flaws {
-			c.marks = append(c.marks, series{name: f.legend, dot: f.mark, dots: plotter.XYs{at}})
+			c.marks = append(c.marks, series{name: flawMarks[f].legend, dot: flawMarks[f].glyph, dots: plotter.XYs{at}})
 			label.clearance = flawRadius - 3
 		}
 		if p.cell.Real {
 			l.loose.marks = append(l.loose.marks, p.realMark(at, glyph(color, markRadius, hollow)))
-			label.text = p.cell.mark()
+			label.text = p.cell.ShortRunMark()
 		} else {
-			if p.cell.setApart {
+			if p.cell.SetApart {
 				c.apart.dots = append(c.apart.dots, at)
 			} else {
 				c.line.dots = append(c.line.dots, at)
 			}
-			if value == "" && !p.cell.setApart {
+			if value == "" && !p.cell.SetApart {
 				l.addBar(&c.bars, p)
 			}
-			if p.atLeast {
+			if p.AtLeast {
 				c.bounds.dots = append(c.bounds.dots, at)
 			}
-			if l.runsLabel(p) != "" && !p.cell.setApart {
+			if l.runsLabel(p) != "" && !p.cell.SetApart {
 				l.fewer++
 			}
 			label.text, label.rank = l.labelOf(p, endsLine(c.points, i))
@@ -235,24 +233,24 @@ func (l *lines) drawPoints(c *drawnLine) {
 
 // endsLine reports whether a point is the first or the last one that its line joins.
 func endsLine(points []point, i int) bool {
-	return i == 0 || !slices.ContainsFunc(points[i+1:], func(p point) bool { return !p.cell.Real && !p.cell.setApart })
+	return i == 0 || !slices.ContainsFunc(points[i+1:], func(p point) bool { return !p.cell.Real && !p.cell.SetApart })
 }
 
 // runsLabel says how many runs a point rests on, if some are lacking. Where the stuck runs are drawn apart and
 // account for all of those, only they get a label.
 func (l *lines) runsLabel(p point) string {
 	switch {
-	case p.cell.setApart:
-		return fmt.Sprintf("%d of %d runs", p.runs, l.full)
-	case p.runs+p.runsApart == l.full:
+	case p.cell.SetApart:
+		return fmt.Sprintf("%d of %d runs", p.Runs, l.full)
+	case p.Runs+p.runsApart == l.full:
 		return ""
 	}
-	return fewerRuns(p.runs, l.full)
+	return fewerRuns(p.Runs, l.full)
 }
 
 // labelOf words the label of a simulated point.
 func (l *lines) labelOf(p point, endsLine bool) (string, labelRank) {
-	switch fewer, mark := l.runsLabel(p), p.cell.mark(); {
+	switch fewer, mark := l.runsLabel(p), p.cell.ShortRunMark(); {
 	case fewer != "":
 		return strings.TrimPrefix(p.label+", "+fewer, ", ") + mark, requiredLabel
 	case mark != "":
@@ -265,7 +263,7 @@ func (l *lines) labelOf(p point, endsLine bool) (string, labelRank) {
 
 // addBar draws a point's interval, without a cap where it is cut.
 func (l *lines) addBar(bars *series, p point) {
-	if p.low >= p.high {
+	if p.Low >= p.High {
 		return
 	}
 	low, high := l.bar(p)
@@ -273,7 +271,7 @@ func (l *lines) addBar(bars *series, p point) {
 		l.atEdge++
 	}
 	ends := plotter.XYs{{X: p.x, Y: max(low, l.y.low)}, {X: p.x, Y: min(high, l.y.high)}}
-	for i, whole := range []float64{p.low, min(p.high, l.ceiling)} {
+	for i, whole := range []float64{p.Low, min(p.High, l.ceiling)} {
 		if ends[i].Y != whole {
 			bars.uncapped = append(bars.uncapped, ends[i])
 			l.cut++
@@ -287,14 +285,14 @@ func (l *lines) addBar(bars *series, p point) {
 func (l *lines) legendName(line sweepLine, name string, points []point) string {
 	var values, starved []string
 	var starvedWords string
-	var unmarked []*sweepCell
+	var unmarked []*sweep.Cell
 	for _, c := range line.cells {
-		drawn := func(p point) bool { return p.cell == c || p.cell == c.stuckGroup }
-		if c != nil && len(l.kind.flawsOf(c, c.stuckGroup)) > 0 && !slices.ContainsFunc(points, drawn) {
-			values, unmarked = append(values, c.valueLabel()), append(unmarked, c, c.stuckGroup)
+		drawn := func(p point) bool { return p.cell == c || p.cell == c.StuckGroup }
+		if c != nil && len(l.kind.FlawsOf(c, c.StuckGroup)) > 0 && !slices.ContainsFunc(points, drawn) {
+			values, unmarked = append(values, c.ValueLabel()), append(unmarked, c, c.StuckGroup)
 		}
-		if c != nil && c.starves() && checkOf(l.kind.name) == waitCheck {
-			starved, starvedWords = append(starved, c.valueLabel()), c.starvedWords()
+		if c != nil && l.kind.Starvation(c) != "" {
+			starved, starvedWords = append(starved, c.ValueLabel()), l.kind.Starvation(c)
 		}
 	}
 	if len(starved) > 0 {
@@ -303,12 +301,12 @@ func (l *lines) legendName(line sweepLine, name string, points []point) string {
 	switch {
 	case len(values) > 0:
 		return fmt.Sprintf("%s (no value at %s: %s)", name, strings.Join(values, ", "),
-			flawWords(l.kind.flawsOf(unmarked...)))
+			sweep.FlawWords(l.kind.FlawsOf(unmarked...)))
 	case len(points) > 0, len(starved) > 0:
 		return name
 	case !line.ran:
 		return name + " (not run)"
-	case l.kind.having != "" && slices.ContainsFunc(line.cells, func(c *sweepCell) bool { return c != nil }):
+	case l.kind.having != "" && slices.ContainsFunc(line.cells, func(c *sweep.Cell) bool { return c != nil }):
 		return name + " (no run with " + l.kind.having + ")"
 	}
 	return name + " (no value)"
@@ -319,7 +317,7 @@ func (p point) realMark(at plotter.XY, shape draw.GlyphStyle) looseMark {
 	if p.cell.Saturated {
 		mark.glyphs = append(mark.glyphs, saturatedMark.dot)
 	}
-	if p.atLeast {
+	if p.AtLeast {
 		mark.glyphs = append(mark.glyphs, atLeastMark.dot)
 	}
 	return mark
@@ -356,7 +354,7 @@ func (l *lines) fitted() (*Figure, error) {
 	if slices.ContainsFunc(points, func(p point) bool { return p.cell.Saturated }) {
 		l.series = append(l.series, saturatedMark)
 	}
-	if slices.ContainsFunc(points, func(p point) bool { return p.atLeast }) {
+	if slices.ContainsFunc(points, func(p point) bool { return p.AtLeast }) {
 		l.series = append(l.series, atLeastMark)
 	}
 	l.explain(l.dodge())
@@ -391,58 +389,58 @@ func (l *lines) explain(dodged bool) {
 }
 
 // againstQuantity draws a line for each lock.
-func againstQuantity(s *sweep, k *sweepKind) (*Figure, error) {
-	l, places := s.overQuantity(k, k.title, k.y, s.only(s.scaleSetters(k)).measured(k.point))
+func againstQuantity(s *sweepGrid, k *sweepKind) (*Figure, error) {
+	l, places := s.overQuantity(k, k.title, k.y, s.Only(s.scaleSetters(k)).Values(k.Point))
 	what, nonzero := "", false
-	if l.caption = k.note + meansNote; k.quantile > 0 {
-		l.caption, what = s.percentilesNote(k), fmt.Sprint("p", k.quantile/10)
-	} else if !s.some(func(c *sweepCell) bool { return c.Measured > 1 }) {
+	if l.caption = k.note + meansNote; k.Quantile > 0 {
+		l.caption, what = s.percentilesNote(k), fmt.Sprint("p", k.Quantile/10)
+	} else if !s.Some(func(c *sweep.Cell) bool { return c.Measured > 1 }) {
 		l.caption = strings.TrimSpace(k.note)
 	}
 	for i, line := range s.lines {
-		points := l.points(line, places, k.point)
-		nonzero = nonzero || slices.ContainsFunc(points, func(p point) bool { return p.value > 0 })
+		points := l.points(line, places, k.Point)
+		nonzero = nonzero || slices.ContainsFunc(points, func(p point) bool { return p.Value > 0 })
 		l.add(i, line.look, l.legendName(line, line.words, points), points)
 		l.tabulate(line.name, what, points)
 	}
-	if k.none != "" && !nonzero {
-		return nil, errors.New(k.none)
+	if k.WhyNone != "" && !nonzero {
+		return nil, errors.New(k.WhyNone)
 	}
 	s.addPredictions(l)
 	return l.fitted()
 }
 
 // medianWait draws the median. Its CSV also has the 99th percentile.
-func medianWait(s *sweep, k *sweepKind) (*Figure, error) {
+func medianWait(s *sweepGrid, k *sweepKind) (*Figure, error) {
 	f, err := againstQuantity(s, k)
 	if err != nil {
 		return nil, err
 	}
-	table, tail := &lines{Figure: f, kind: k}, &sweepKind{quantile: 990}
+	table, tail := &lines{Figure: f, kind: k}, sweep.MetricNamed("wait-p99")
 	for _, line := range s.lines {
-		table.tabulate(line.name, "p99", table.points(line, ordinals(len(s.values)), tail.point))
+		table.tabulate(line.name, "p99", table.points(line, ordinals(len(s.values)), tail.Point))
 	}
 	return f, nil
 }
 
 // againstThroughput draws a quantile of the wait against throughput, with a point for each value of the quantity.
-func againstThroughput(s *sweep, k *sweepKind) (*Figure, error) {
-	x := axis{label: s.label(throughputKind, "grants per second"), ticks: decimals}
+func againstThroughput(s *sweepGrid, k *sweepKind) (*Figure, error) {
+	x := axis{label: s.Label(sweep.Throughput, "grants per second"), ticks: decimals}
 	l := s.newLines(k, k.title, x, k.y.on(s.YScale), "grants_per_s", "wait_s")
 	least, most := math.Inf(1), 0.0
 	for i, line := range s.lines {
-		points := l.points(line, ordinals(len(s.values)), k.point)
+		points := l.points(line, ordinals(len(s.values)), k.Point)
 		for j := range points {
 			p := &points[j]
-			across := p.cell.Figures[throughputKind]
-			p.x, p.runs, p.label = across.Mean, min(p.runs, across.N), p.cell.valueLabel()
-			if len(s.lines) > 2 && !endsLine(points, j) && !p.cell.setApart {
+			across := p.cell.Figures[sweep.Throughput]
+			p.x, p.Runs, p.label = across.Mean, min(p.Runs, across.N), p.cell.ValueLabel()
+			if len(s.lines) > 2 && !endsLine(points, j) && !p.cell.SetApart {
 				p.label = "" // among many lines, only the ends have room
 			}
 			if l.setsScale(p.cell) {
 				least, most = min(least, p.x), max(most, p.x)
 			}
-			l.rows = append(l.rows, p.row(line.name, fmt.Sprint("p", k.quantile/10), decimalsOf(p.x, p.value)))
+			l.rows = append(l.rows, p.row(line.name, fmt.Sprint("p", k.Quantile/10), decimalsOf(p.x, p.Value)))
 		}
 		l.add(i, line.look, l.legendName(line, line.words, points), points)
 	}
@@ -450,33 +448,63 @@ func againstThroughput(s *sweep, k *sweepKind) (*Figure, error) {
 	l.x.low, l.x.high = max(least-room, 0), most+room
 	var values []string
 	for _, v := range s.values {
-		values = append(values, sweepValue{text: fullValue(s.first.Quantity, v.text)}.label())
+		values = append(values, wording.VariedValue(wording.FullValue(s.first.Quantity, v.text)))
 	}
 	l.caption = fmt.Sprintf("Each line joins %s = %s; points are labelled where there is room. %s",
-		s.quantityLabel(s.first.Quantity), strings.Join(values, ", "), s.percentilesNote(k))
+		s.QuantityLabel(s.first.Quantity), strings.Join(values, ", "), s.percentilesNote(k))
 	f, err := l.fitted()
 	if err == nil {
-		f.note = fmt.Sprintf("Point labels: %s (%s). %s", s.quantityLabel(s.first.Quantity), strings.Join(values, ", "),
+		f.note = fmt.Sprintf("Point labels: %s (%s). %s", s.QuantityLabel(s.first.Quantity), strings.Join(values, ", "),
 			f.note)
 	}
 	return f, err
 }
 
 // waitDistribution draws the share of waits that ended within a time.
-func waitDistribution(s *sweep, _ *sweepKind) (*Figure, error) {
-	f, all := s.at("Wait", func(c *sweepCell) pooled {
-		if waitCheck.fails(c) {
-			return pooled{histogram: &histogram{}, unfinished: &histogram{}, words: " (left out)"}
+func waitDistribution(s *sweepGrid, _ *sweepKind) (*Figure, error) {
+	f, all := s.at("Wait", func(c *sweep.Cell) pooled {
+		if c.TooShortForWaits() {
+			return pooled{Histogram: &stats.Histogram{}, unfinished: &stats.Histogram{}, words: " (left out)"}
 		}
-		return pooled{histogram: &c.Waits, unfinished: &c.Unfinished, factors: c.waitFactors()}
+		return pooled{Histogram: &c.Waits, unfinished: &c.Unfinished, factors: c.WaitFactors}
 	})
 	f.caption = waitsNote + f.caption
 	return waits(f, all)
 }
 
-func handoffDistribution(s *sweep, _ *sweepKind) (*Figure, error) {
-	f, all := s.at("Handoff time", func(c *sweepCell) pooled {
-		return pooled{histogram: &c.Handoffs, factors: c.handoffFactors(), words: c.mark()}
+func handoffDistribution(s *sweepGrid, _ *sweepKind) (*Figure, error) {
+	f, all := s.at("Handoff time", func(c *sweep.Cell) pooled {
+		return pooled{Histogram: &c.Handoffs, factors: c.HandoffFactors, words: c.ShortRunMark()}
 	})
 	return handoffs(f, all, cmp.Or(s.YScale, s.XScale))
+}
+
+// fewerRuns labels a simulated point that rests on fewer runs than were asked for.
+func fewerRuns(runs, full int) string {
+	if runs >= full {
+		return ""
+	}
+	return quantity.Plural(runs, "run")
+}
+
+// explainRuns says how many runs the points rest on, in the caption and in the note that replaces it in print. A run
+// counts if it has what having names, such as "an overlap".
+func (f *Figure) explainRuns(place, having string, full, fewer, missing int) {
+	if full == 0 {
+		return
+	}
+	f.caption = strings.TrimSpace(fmt.Sprintf("%s Each %s rests on %s", f.caption, place, quantity.Plural(full, "run")))
+	f.note = quantity.Plural(full, "run") + " per " + place
+	if fewer > 0 {
+		f.caption += ", unless its label gives fewer"
+		if having == "" {
+			f.note += ", unless a label gives fewer"
+		} else {
+			f.note += "; labels count the runs with " + having
+		}
+	}
+	if missing > 0 {
+		f.caption += "; no run has a value for " + quantity.Plural(missing, place)
+	}
+	f.caption, f.note = f.caption+".", f.note+"."
 }

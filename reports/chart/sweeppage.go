@@ -9,12 +9,10 @@ import (
 	"fmt"
 	"html/template"
 	"io"
-	"slices"
-	"strings"
 
 	"gonum.org/v1/plot/vg"
 
-	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/reports/sweep"
 	"github.com/picklock-dev/picklock/reports/theme"
 )
 
@@ -48,11 +46,13 @@ type pageFigure struct {
 }
 
 // WritePage writes one HTML file that has the summary, the figures and their data, and loads nothing.
-func (t *SweepTotals) WritePage(w io.Writer, figures []NamedFigure) error {
-	if len(t.cells) == 0 {
+func (s Sweep) WritePage(w io.Writer, figures []NamedFigure) error {
+	t := s.Totals
+	if len(t.Cells) == 0 {
 		return errors.New("the sweep has no runs")
 	}
-	first, printed := t.cells[0], t.printed()
+	first := t.Cells[0]
+	compared := t.Comparison()
 	page := struct {
 		Title, About string
 		Warning      string
@@ -61,12 +61,12 @@ func (t *SweepTotals) WritePage(w io.Writer, figures []NamedFigure) error {
 		Key          [][]string
 		Figures      []pageFigure
 	}{
-		Title: fmt.Sprintf("Sweep of %s over %s", first.Scenario, t.quantityLabel(first.Quantity)),
-		About: t.conditions() + " " + t.tally().String(), Theme: template.CSS(theme.CSS),
-		Key: printed.key(printed.shownColumns()), Warning: t.Incomplete(),
+		Title: fmt.Sprintf("Sweep of %s over %s", first.Scenario, t.QuantityLabel(first.Quantity)),
+		About: t.Conditions() + " " + t.Tally().String(), Theme: template.CSS(theme.CSS),
+		Key: compared.Key, Warning: t.Incomplete(),
 	}
 	var err error
-	if page.Summary, err = t.comparison(); err != nil {
+	if page.Summary, err = summaryTable(compared, t.WriteSummary); err != nil {
 		return err
 	}
 	for _, f := range figures {
@@ -82,27 +82,10 @@ func (t *SweepTotals) WritePage(w io.Writer, figures []NamedFigure) error {
 	return template.Must(template.New("sweep").Parse(sweepPageSource)).Execute(w, page)
 }
 
-// comparison is the printed table, sorted so that the locks at one value stand together.
-func (t *SweepTotals) comparison() (pageTable, error) {
-	printed := t.printed()
-	columns, besides := printed.shownColumns(), t.distinct(func(c *sweepCell) string { return c.Besides })
-	cells := slices.SortedStableFunc(slices.Values(printed.cells), func(a, b *sweepCell) int {
-		return cmp.Or(slices.Index(besides, a.Besides)-slices.Index(besides, b.Besides), cmp.Compare(a.Number, b.Number))
-	})
-	rows := [][]string{{"LOCK"}}
-	for _, column := range columns {
-		rows[0] = append(rows[0], strings.TrimSpace(column.header))
-	}
-	for _, c := range cells {
-		row := []string{visible.Line(t.label(c.Lock, c.Lock)) + strings.TrimPrefix(c.heading(), visible.Line(c.Lock))}
-		for _, column := range columns {
-			row = append(row, cmp.Or(strings.TrimSpace(column.cell(c)), "-"))
-		}
-		rows = append(rows, row)
-	}
-	table, err := tableOf("summary", rows, t.WriteSummary)
-	for i := 1; i < len(table.Rows) && !t.oneLock(); i++ {
-		table.Rows[i].First = cells[i].varied() != cells[i-1].varied()
+func summaryTable(compared sweep.Comparison, writeCSV func(io.Writer) error) (pageTable, error) {
+	table, err := tableOf("summary", compared.Rows, writeCSV)
+	for i := range table.Rows {
+		table.Rows[i].First = compared.StartsGroup[i]
 	}
 	return table, err
 }

@@ -2,7 +2,6 @@ package chart
 
 import (
 	"bytes"
-	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/reports/sweep"
 )
 
 // completeSweep is sweepOf without its failed run, and with a real server for the first lock.
@@ -26,28 +26,17 @@ func completeSweep(t *testing.T) []measure.SweepRun {
 	return runs
 }
 
-func reread(t *testing.T, totals *SweepTotals) *SweepTotals {
+func reread(t *testing.T, totals *Sweep) *Sweep {
 	t.Helper()
 	var saved bytes.Buffer
 	if err := totals.Save(&saved); err != nil {
 		t.Fatal(err)
 	}
-	read, err := ReadSweep(saved.Bytes())
+	read, err := readSweep(saved.Bytes())
 	if err != nil {
 		t.Fatal(err)
 	}
 	return read
-}
-
-// gapsOf lists the gaps as "shortfall lock real runs points".
-func gapsOf(totals *SweepTotals) (all []string) {
-	for i, s := range shortfalls {
-		for _, g := range totals.gaps(s) {
-			name := []string{"unmade", "failed", "unknown"}[i]
-			all = append(all, fmt.Sprintf("%s %s %v %d %d", name, g.lock, g.real, g.runs, len(g.points)))
-		}
-	}
-	return all
 }
 
 func TestIncompleteSweep(t *testing.T) {
@@ -59,33 +48,35 @@ func TestIncompleteSweep(t *testing.T) {
 	complete := completeSweep(t)
 	for name, test := range map[string]struct {
 		cut       func(runs) runs
-		want      []string
+		want      string
 		traceless bool // without a plan
 	}{
 		"nothing": {cut: func(all runs) runs { return all }},
 		"a lock": {
 			without(func(r measure.SweepRun) bool { return r.Implementation == "some/polling" }),
-			[]string{"unmade some/polling false 6 3"},
+			"6 of 15 runs were not made (all of some/polling).",
 			true,
 		},
 		"a value": {
 			without(func(r measure.SweepRun) bool { return r.Clients == 12 }),
-			[]string{"unmade some/queue false 2 1", "unmade some/polling false 2 1", "unmade some/queue true 1 1"},
+			"5 of 15 runs were not made (2 of some/queue at clients = 12; 2 of some/polling at clients = 12; " +
+				"1 of some/queue on the real server at clients = 12).",
 			true,
 		},
 		"a seed": {
 			without(func(r measure.SweepRun) bool { return r.Seed == 2 }),
-			[]string{"unmade some/queue false 3 3", "unmade some/polling false 3 3"},
+			"6 of 15 runs were not made (3 of some/queue at clients = 3, 6 and 12; " +
+				"3 of some/polling at clients = 3, 6 and 12).",
 			true,
 		},
 		"a point and a half": {
 			func(all runs) runs { return slices.Delete(all, 9, 12) },
-			[]string{"unmade some/polling false 3 2"},
+			"3 of 15 runs were not made (3 of some/polling at clients = 6 and 12).",
 			false,
 		},
 		"the real server": {
 			without(func(r measure.SweepRun) bool { return r.Real }),
-			[]string{"unmade some/queue true 3 3"},
+			"3 of 15 runs were not made (all of some/queue on the real server).",
 			false,
 		},
 		"a lock that always fails": {func(all runs) runs {
@@ -93,7 +84,7 @@ func TestIncompleteSweep(t *testing.T) {
 				all[i].Summary, all[i].Result = nil, ""
 			}
 			return all
-		}, []string{"failed some/polling false 6 3"}, false},
+		}, "6 of 15 runs failed (all of some/polling).", false},
 		"a run that exercised nothing": {cut: func(all runs) runs {
 			all[7].Result, all[7].Unexercised = checker.Unknown, []string{all[7].Find}
 			return all
@@ -103,34 +94,33 @@ func TestIncompleteSweep(t *testing.T) {
 				all[7].Result, all[7].Undecided = checker.Unknown, []string{all[7].Find}
 				return all
 			},
-			[]string{"unknown some/polling false 1 1"},
+			"1 of 15 runs has no verdict, since the checker gave up (1 of some/polling at clients = 3).",
 			false,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			made, planned := test.cut(slices.Clone(complete)), &SweepTotals{}
+			made, planned := test.cut(slices.Clone(complete)), &sweep.Accumulator{}
 			for _, c := range complete {
 				planned.Plan(c, map[bool]int{false: 2, true: 1}[c.Real])
 			}
-			for i := range made {
-				planned.count(&made[i])
-			}
-			forms := map[string]*SweepTotals{"at once": planned, "saved": reread(t, planned)}
+			totals := withRuns(planned, made)
+			forms := map[string]*Sweep{"at once": totals, "saved": reread(t, totals)}
 			if !test.traceless {
 				forms["saved without a plan"] = reread(t, totalsOf(made))
 			}
 			for form, totals := range forms {
-				if got := gapsOf(totals); !slices.Equal(got, test.want) {
+				got := strings.TrimPrefix(totals.Incomplete(), "Incomplete sweep: ")
+				if strings.TrimSuffix(got, " More may have been planned.") != test.want {
 					t.Errorf("%s: the gaps are %q, want %q", form, got, test.want)
 				}
-				checkWarnings(t, totals, len(test.want) > 0)
+				checkWarnings(t, totals, test.want != "")
 			}
 		})
 	}
 }
 
 // checkWarnings wants every figure to show the sweep's whole warning, in print too.
-func checkWarnings(t *testing.T, totals *SweepTotals, incomplete bool) {
+func checkWarnings(t *testing.T, totals *Sweep, incomplete bool) {
 	t.Helper()
 	warning := totals.Incomplete()
 	if (warning != "") != incomplete {
@@ -139,7 +129,7 @@ func checkWarnings(t *testing.T, totals *SweepTotals, incomplete bool) {
 	for _, kind := range mutexKinds() {
 		f, err := totals.Draw(kind)
 		if err != nil {
-			if kind != violatedKind && kind != overlapKind && kind != holdersKind { // their one run may be cut
+			if kind != sweep.Violated && kind != overlapKind && kind != holdersKind { // their one run may be cut
 				t.Errorf("%s: %v", kind, err)
 			}
 			continue
@@ -152,26 +142,25 @@ func checkWarnings(t *testing.T, totals *SweepTotals, incomplete bool) {
 }
 
 func TestWarningNamesWhatIsMissing(t *testing.T) {
-	runs, totals := sweepOf(t), &SweepTotals{Labels: map[string]string{"some/polling": "Polling"}}
+	runs, planned := sweepOf(t), &sweep.Accumulator{}
 	for _, r := range runs {
-		totals.Plan(r, 2)
+		planned.Plan(r, 2)
 	}
 	runs[0].Result, runs[0].Undecided = checker.Unknown, []string{runs[0].Find}
-	for i := range runs[:3] {
-		totals.count(&runs[i])
-	}
+	totals := withRuns(planned, runs[:3])
+	totals.Labels = map[string]string{"some/polling": "Polling"}
 	want := "Incomplete sweep: 9 of 12 runs were not made (3 of some/queue at clients = 6 and 12; all of Polling). " +
 		"1 of 12 runs failed (1 of some/queue at clients = 6). " +
 		"1 of 12 runs has no verdict, since the checker gave up (1 of some/queue at clients = 3)."
 	if got := totals.Incomplete(); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
-	summary := totals.summary()
+	summary := summaryOf(t, totals)
 	got := slices.Concat(column(summary, "runs"), column(summary, "planned_runs"))
 	if strings.Join(got, "") != "210000222222" {
 		t.Errorf("the summary has the runs and planned runs %v", got)
 	}
-	f, err := totals.Draw(throughputKind)
+	f, err := totals.Draw(sweep.Throughput)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -181,11 +170,12 @@ func TestWarningNamesWhatIsMissing(t *testing.T) {
 }
 
 func TestHeatMapKeepsARowThatWasNotRun(t *testing.T) {
-	totals := sparseSweep()
-	totals.Plan(measure.SweepRun{
+	planned := &sweep.Accumulator{}
+	withRuns(planned, sparseRuns())
+	planned.Plan(measure.SweepRun{
 		Implementation: "some/lock", Quantity: "clients", Value: "2", Number: 2, Besides: "work=1s",
 	}, 4)
-	f := totals.HeatMaps()[0]
+	f := withRuns(planned, nil).HeatMaps()[0]
 	texts := drawnTexts(f.Figure)
 	if f.warning == "" || !slices.Contains(texts, "1000") || !slices.Contains(texts, "no value") {
 		t.Errorf("%s shows %q", f.Name, texts)
@@ -198,7 +188,7 @@ func TestSweepWithoutPlan(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	totals, err := ReadSweep(text)
+	totals, err := readSweep(text)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -222,7 +212,7 @@ func TestSweepsSayWhatTheyDidNotTest(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := drawnKind(t, violatedKind, totals)
+	f := drawnKind(t, sweep.Violated, totals)
 	for _, want := range []string{"never injected: spoiled at clients = 8", "runs of sound were not checked"} {
 		if !strings.Contains(f.warning, want) || !strings.Contains(totals.Incomplete(), want) {
 			t.Errorf("%q is not in both %q and %q", want, f.warning, totals.Incomplete())

@@ -15,17 +15,19 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/reports/stats"
+	"github.com/picklock-dev/picklock/reports/sweep"
 )
 
-// sparseSweep varies clients and work with four seeds. With 4 clients only two runs have contended grants at 1ms of
+// sparseRuns varies clients and work with four seeds. With 4 clients only two runs have contended grants at 1ms of
 // work, and none at 9ms. The runs differ in length, so that a mean of ratios is not the ratio of the sums.
-func sparseSweep() *SweepTotals {
+func sparseRuns() []measure.SweepRun {
 	var runs []measure.SweepRun
 	for _, work := range []string{"1ms", "9ms"} {
 		for _, clients := range []int{2, 4} {
 			for seed := 1; seed <= 4; seed++ {
 				summary := &measure.Summary{
-					Span: time.Duration(seed) * time.Second, Got: 12, Handed: seed, Requests: 12, JainGrants: million,
+					Span: time.Duration(seed) * time.Second, Got: 12, Handed: seed, Requests: 12, JainGrants: stats.JainScale,
 					Waits: measure.Distribution{int64(clients) * 1e6},
 				}
 				if clients == 4 && (seed > 2 || work == "9ms") {
@@ -44,8 +46,10 @@ func sparseSweep() *SweepTotals {
 		}
 	}
 	runs[0].Result, runs[0].Shown = checker.Violated, []string{"mutual-exclusion"}
-	return totalsOf(runs)
+	return runs
 }
+
+func sparseSweep() *Sweep { return totalsOf(sparseRuns()) }
 
 func column(rows [][]string, name string) (cells []string) {
 	for _, row := range rows[1:] {
@@ -68,7 +72,7 @@ func drawnTexts(f *Figure) (texts []string) {
 
 func TestTableAndPlotAgreeAndCountTheirRuns(t *testing.T) {
 	totals := sparseSweep()
-	f, err := totals.Draw(requestsKind)
+	f, err := totals.Draw(sweep.Requests)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -77,9 +81,9 @@ func TestTableAndPlotAgreeAndCountTheirRuns(t *testing.T) {
 	for what, test := range map[string]struct{ got, want []string }{
 		"plotted":      {column(f.rows, "requests_per_grant"), []string{"6.250000", "9.000000", "6.250000"}},
 		"plotted runs": {column(f.rows, "runs"), []string{"4", "2", "4"}},
-		"summary":      {column(totals.summary(), "requests_per_grant"), []string{"6.25", "9.00", "6.25", ""}},
-		"summary runs": {column(totals.summary(), "requests_per_grant_runs"), []string{"4", "2", "4", "0"}},
-		"throughput":   {column(totals.summary(), "grants_per_s"), []string{"6.25", "6.25", "6.25", "6.25"}},
+		"summary":      {column(summaryOf(t, totals), "requests_per_grant"), []string{"6.25", "9.00", "6.25", ""}},
+		"summary runs": {column(summaryOf(t, totals), "requests_per_grant_runs"), []string{"4", "2", "4", "0"}},
+		"throughput":   {column(summaryOf(t, totals), "grants_per_s"), []string{"6.25", "6.25", "6.25", "6.25"}},
 	} {
 		if !slices.Equal(test.got, test.want) {
 			t.Errorf("%s: got %q, want %q", what, test.got, test.want)
@@ -96,11 +100,11 @@ func TestCaptionGivesTheConditions(t *testing.T) {
 	if err := sparseSweep().Save(&saved); err != nil {
 		t.Fatal(err)
 	}
-	totals, err := ReadSweep(saved.Bytes())
+	totals, err := readSweep(saved.Bytes())
 	if err != nil {
 		t.Fatal(err)
 	}
-	f, err := totals.Draw(throughputKind)
+	f, err := totals.Draw(sweep.Throughput)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -174,7 +178,7 @@ func TestMissingGlyphs(t *testing.T) {
 	} {
 		totals := totalsOf(sweepOf(t))
 		totals.Labels = map[string]string{"some/queue": label}
-		if f, err := totals.Draw(requestsKind); err != nil || f.MissingGlyphs() != want {
+		if f, err := totals.Draw(sweep.Requests); err != nil || f.MissingGlyphs() != want {
 			t.Errorf("%s: got %q (%v), want %q", label, f.MissingGlyphs(), err, want)
 		}
 	}

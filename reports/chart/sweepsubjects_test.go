@@ -7,25 +7,26 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/reports/sweep"
 )
 
 // mutexKinds are the kinds of sweep plots that apply to a mutex.
 func mutexKinds() []string {
 	return slices.DeleteFunc(SweepKinds(), func(kind string) bool {
-		return kind == readersKind || kind == writersKind || kind == leaderlessKind || kind == dutyGapKind
+		return kind == sweep.ReaderWait || kind == sweep.WriterWait || kind == sweep.Leaderless || kind == sweep.DutyGap
 	})
 }
 
 func runWith(value string, s *measure.Summary) measure.SweepRun {
 	s.Span = time.Second
 	return measure.SweepRun{
-		Implementation: "mine", Quantity: "think", Value: value, Number: int64(numberOf(value)), Clients: 2, Summary: s,
+		Implementation: "mine", Quantity: "think", Value: value, Number: int64(sweep.NumberOf(value)), Clients: 2, Summary: s,
 	}
 }
 
 func TestALoopGetsOnlyItsOwnFigures(t *testing.T) {
 	loop := &measure.Leadership{Takeovers: 1, Leaderless: measure.Distribution{1e8, 25e7}, LongestGap: 11 * time.Second}
-	wanted := map[string]string{leaderlessKind: "0.250000", dutyGapKind: "11.000000"}
+	wanted := map[string]string{sweep.Leaderless: "0.250000", sweep.DutyGap: "11.000000"}
 	runs := []measure.SweepRun{runWith("1s", &measure.Summary{Loop: loop})}
 	for _, kind := range SweepKinds() {
 		f, err := totalsOf(runs).Draw(kind)

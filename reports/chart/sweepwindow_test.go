@@ -26,7 +26,7 @@ func TestShortWindows(t *testing.T) {
 			r.Summary.Steady, r.Summary.Got, r.Summary.Window = true, 6, test.window
 		}
 		totals := reread(t, totalsOf(runs))
-		if got := totals.cells[2].failedChecks(); got != test.failed {
+		if got := column(summaryOf(t, totals), "too_short_for")[2]; got != test.failed {
 			t.Errorf("%s: the point is too short for %q, want %q", name, got, test.failed)
 		}
 		for _, kind := range []string{"throughput", "jain", "wait", "wait-cdf"} {
@@ -37,7 +37,7 @@ func TestShortWindows(t *testing.T) {
 			drawn := slices.ContainsFunc(f.rows, func(row []string) bool {
 				return row[0] == "some/queue" && (row[1] == "12" || kind == "wait-cdf")
 			})
-			marked := slices.ContainsFunc(f.loose.labels, func(l looseLabel) bool { return l.text == shortMark })
+			marked := slices.ContainsFunc(f.loose.labels, func(l looseLabel) bool { return l.text == "*" })
 			if drawn == slices.Contains(test.leftOut, kind) || marked != (drawn && test.window == nil) ||
 				(f.warning != "") != (marked || !drawn) {
 				t.Errorf("%s, %s: drawn %v, marked %v, warning %q", name, kind, drawn, marked, f.warning)

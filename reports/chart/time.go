@@ -13,6 +13,8 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/reports/stats"
+	"github.com/picklock-dev/picklock/reports/wording"
 )
 
 // timeAxis is the axis of whatever happened in a run.
@@ -51,7 +53,7 @@ func queuePlot(s Sample) (*Figure, error) {
 			line = append(line, plotter.XY{X: at.Seconds(), Y: float64(n)})
 		}
 		f.rows = append(f.rows, []string{
-			secondsOf(int64(at)), strconv.Itoa(level), strconv.Itoa(least), strconv.Itoa(greatest),
+			wording.Seconds(int64(at)), strconv.Itoa(level), strconv.Itoa(least), strconv.Itoa(greatest),
 		})
 	}
 	f.series = []series{{line: curve(0), lines: []plotter.XYs{append(line, plotter.XY{X: f.x.high, Y: float64(level)})}}}
@@ -90,7 +92,7 @@ func latencyPlot(s Sample) (*Figure, error) {
 	for _, d := range dots {
 		c := &s.Calls[d.call]
 		f.rows = append(f.rows, []string{
-			secondsOf(int64(c.Time)), secondsOf(int64(c.Took)), c.F, c.Outcome.String(), strconv.Itoa(d.calls),
+			wording.Seconds(int64(c.Time)), wording.Seconds(int64(c.Took)), c.F, c.Outcome.String(), strconv.Itoa(d.calls),
 		})
 	}
 	for _, o := range outcomes {
@@ -98,7 +100,7 @@ func latencyPlot(s Sample) (*Figure, error) {
 		for _, d := range dots {
 			if c := &s.Calls[d.call]; c.Outcome == o.outcome {
 				one.name = o.name
-				one.dots = append(one.dots, plotter.XY{X: c.Time.Seconds(), Y: max(onAxis(int64(c.Took)), f.y.low)})
+				one.dots = append(one.dots, plotter.XY{X: c.Time.Seconds(), Y: max(stats.AxisSeconds(int64(c.Took)), f.y.low)})
 			}
 		}
 		f.series = append(f.series, one)
@@ -128,7 +130,7 @@ func thin(s Sample, y axis) []dot {
 	place := map[[3]int]int{}
 	for i := range s.Calls {
 		c := &s.Calls[i]
-		height := math.Log(max(onAxis(int64(c.Took)), y.low)/y.low) / math.Log(y.high/y.low)
+		height := math.Log(max(stats.AxisSeconds(int64(c.Took)), y.low)/y.low) / math.Log(y.high/y.low)
 		cell := [3]int{int(int64(c.Time) / (int64(s.End)/columns + 1)), int(rows * height), int(c.Outcome)}
 		if k, taken := place[cell]; taken && len(s.Calls) > few {
 			dots[k].calls++

@@ -11,6 +11,7 @@ import (
 	"gonum.org/v1/plot/vg"
 
 	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/reports/sweep"
 )
 
 func TestAxisOfVariedValuesHasItsUnit(t *testing.T) {
@@ -31,7 +32,7 @@ func TestAxisOfVariedValuesHasItsUnit(t *testing.T) {
 		for text := range strings.SplitSeq(c.values, ",") {
 			values = append(values, sweepValue{text: text})
 		}
-		labels := (&SweepTotals{}).valueLabels(c.varied, values)
+		labels := totalsOf(nil).valueLabels(c.varied, values)
 		label, ticks := ordinalAxis(labels).label, strings.Join(labels.ticks, ",")
 		if label != c.label || ticks != c.ticks {
 			t.Errorf("%s=%s: the axis is %q with %s, want %q with %s", c.varied, c.values, label, ticks, c.label, c.ticks)
@@ -53,8 +54,8 @@ func TestAxisToScaleHasOneRowOfLabels(t *testing.T) {
 
 func TestUnsafePointsAreDrawnAtTheirValues(t *testing.T) {
 	for _, grants := range []int{1, 5000} {
-		f := drawnKind(t, throughputKind, totalsOf(spoiledSweep(violating(grants, "mutual-exclusion"))))
-		if got, want := markedAs(f, unsafeFlaw), (plotter.XYs{{X: 8, Y: float64(grants)}}); !slices.Equal(got, want) {
+		f := drawnKind(t, sweep.Throughput, totalsOf(spoiledSweep(violating(grants, "mutual-exclusion"))))
+		if got, want := markedAs(f, sweep.UnsafeFlaw), (plotter.XYs{{X: 8, Y: float64(grants)}}); !slices.Equal(got, want) {
 			t.Errorf("the point is at %v, want %v", got, want)
 		}
 	}
@@ -69,7 +70,7 @@ func TestFormulasOfASweepTakeLabels(t *testing.T) {
 		}
 	}
 	totals.Labels = map[string]string{"predicted2": "half as many"}
-	texts := drawnTexts(drawnKind(t, violatedKind, totals))
+	texts := drawnTexts(drawnKind(t, sweep.Violated, totals))
 	if !slices.Contains(texts, "predicted: x/100") || !slices.Contains(texts, "half as many") {
 		t.Errorf("the figure has %q", texts)
 	}
@@ -153,10 +154,10 @@ func TestShortOverlapIsEnlarged(t *testing.T) {
 }
 
 func TestSharesOverEqualStepsHaveALinearAxis(t *testing.T) {
-	if drawnKind(t, violatedKind, rareOverlaps(nil)).x.logarithmic {
+	if drawnKind(t, sweep.Violated, rareOverlaps(nil)).x.logarithmic {
 		t.Error("2, 4 and 6 clients are on a logarithmic axis")
 	}
-	if !drawnKind(t, violatedKind, totalsOf(spoiledSweep(violating(9, "clobber")))).x.logarithmic {
+	if !drawnKind(t, sweep.Violated, totalsOf(spoiledSweep(violating(9, "clobber")))).x.logarithmic {
 		t.Error("2, 4 and 8 clients are on a linear axis")
 	}
 }

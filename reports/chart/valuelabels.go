@@ -2,11 +2,11 @@ package chart
 
 import (
 	"math/big"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/reports/wording"
 )
 
 // valueLabels words an axis of varied values. A unit that all values share stands once, after the name.
@@ -15,24 +15,13 @@ type valueLabels struct {
 	ticks      []string
 }
 
-// variedOdds matches the probability of a fault, if that is what is varied.
-var variedOdds = regexp.MustCompile(`^(?i:maybe) (\S*\?\S*) `)
-
-// fullValue adds to a value what the varied quantity says of it: the unit, or the rest of a probability.
-func fullValue(varied, value string) string {
-	if odds := variedOdds.FindStringSubmatch(varied); odds != nil {
-		return strings.Replace(odds[1], "?", value, 1)
-	}
-	return quantity.WithImpliedUnit(value, varied)
-}
-
 func labelsOf(name, varied string, values []sweepValue) valueLabels {
 	labels := valueLabels{name: name}
 	var amounts []quantity.Amount
 	var units []string
 	for _, v := range values {
-		v.text = fullValue(varied, v.text)
-		labels.ticks = append(labels.ticks, v.label())
+		v.text = wording.FullValue(varied, v.text)
+		labels.ticks = append(labels.ticks, wording.VariedValue(v.text))
 		amount, numeric := quantity.ParseAmount(v.text)
 		if numeric {
 			amounts = append(amounts, amount)

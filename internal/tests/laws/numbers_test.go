@@ -14,6 +14,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/reports/sweep"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -22,20 +23,20 @@ import (
 func TestNumbersCanBeRecomputed(t *testing.T) {
 	forEachSeed(t, func(g *generator) {
 		s, grants := g.drawMeasurement()
-		sweep := campaign.Sweep{
+		plan := campaign.Sweep{
 			Entrants: []campaign.Entrant{{Scenario: s, Implementation: g.lock}}, Locks: locks, Grants: grants,
 			Variations: [][]scenarios.Variation{{{Quantity: scenarios.VaryClients, Value: strconv.Itoa(s.Clients)}}},
 			Seeds:      scenarios.SeedsUpTo(3),
 		}
 		var table bytes.Buffer
 		var runs sample
-		totals := &chart.SweepTotals{Table: &table}
-		err := sweep.Each(t.Context(), func(run measure.SweepRun) error {
+		results := &sweep.Accumulator{Table: &table}
+		err := plan.Each(t.Context(), func(run measure.SweepRun) error {
 			if run.Summary == nil {
 				return fmt.Errorf("seed %d: %s", run.Seed, run.Error)
 			}
 			runs = append(runs, g.repeat(&run))
-			return totals.Add(run)
+			return results.Add(run)
 		})
 		if err != nil {
 			t.Fatalf("%s: %v\n%s", g.lock, err, s.Text)
@@ -46,6 +47,7 @@ func TestNumbersCanBeRecomputed(t *testing.T) {
 			columns := slices.Concat(slices.Collect(maps.Keys(line)), slices.Collect(maps.Keys(runs[i].columns)))
 			g.compareLine(s, "sweep.csv", line, runs[i].columns, where(columns, isMeasure))
 		}
+		totals := chart.Sweep{Totals: results.Totals()}
 		for _, kind := range chart.SweepKinds() {
 			g.compareFigure(s, totals, kind, expectedRows(kind, runs, lines))
 		}
@@ -173,7 +175,7 @@ func expectedRows(kind string, runs sample, lines []line) (all []row) {
 	return append(medians, tails...)
 }
 
-func (g *generator) compareFigure(s *scenarios.Scenario, totals *chart.SweepTotals, kind string, want []row) {
+func (g *generator) compareFigure(s *scenarios.Scenario, totals chart.Sweep, kind string, want []row) {
 	figure, err := totals.Draw(kind)
 	if err != nil { // it need not be drawn if all is zero
 		name := map[string]string{"violated": "share_of_runs", "handoff": "handoffs"}[kind] + means[kind].column

@@ -18,6 +18,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/reports/sweep"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -81,8 +82,7 @@ func (c *command) drawPlots(cmd *cobra.Command, t *comparison, draft string) (al
 			return all, cli.Internal(err)
 		}
 		for _, p := range e.plots {
-			totals.XScale, totals.YScale = chart.Logarithmic, p.scale
-			p.figure, err = totals.Draw(p.kind)
+			p.figure, err = chart.Sweep{Totals: totals, XScale: chart.Logarithmic, YScale: p.scale}.Draw(p.kind)
 			if err != nil {
 				p.note = fmt.Sprintf("Not drawn: %v.", err)
 				cli.WriteLine(cmd.ErrOrStderr(), "note: ", fmt.Sprintf("%s/%s is not drawn: %v", e.scenario, p.kind, err))
@@ -143,18 +143,18 @@ func collectingSooner(workers campaign.Workers) campaign.Workers {
 	return workers
 }
 
-func perform(cmd *cobra.Command, name string, sweep *campaign.Sweep) (*chart.SweepTotals, error) {
+func perform(cmd *cobra.Command, name string, runs *campaign.Sweep) (*sweep.Totals, error) {
 	progress := save.NewProgress(cmd.ErrOrStderr(), "measuring "+name)
 	defer progress.End()
-	totals := &chart.SweepTotals{}
-	points, err := sweep.Points()
+	var results sweep.Accumulator
+	points, err := runs.Points()
 	if err != nil {
 		return nil, err
 	}
 	for _, point := range points {
-		totals.Plan(point, sweep.Seeds.Len())
+		results.Plan(point, runs.Seeds.Len())
 	}
-	sweep.Progress = progress.Runs
-	err = sweep.Each(cmd.Context(), totals.Add)
-	return totals, cmp.Or(err, cmd.Context().Err())
+	runs.Progress = progress.Runs
+	err = runs.Each(cmd.Context(), results.Add)
+	return results.Totals(), cmp.Or(err, cmd.Context().Err())
 }

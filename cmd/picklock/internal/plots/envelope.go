@@ -13,7 +13,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/outdir"
-	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/reports/sweep"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/envelope"
@@ -140,18 +140,18 @@ func (e *envelopeCommand) run(cmd *cobra.Command, args []string) error {
 
 // describe words the conditions as those of a sweep over the ends of the axes.
 func (e *envelopeCommand) describe() (string, error) {
-	sweep := campaign.Sweep{
+	plan := campaign.Sweep{
 		Entrants: []campaign.Entrant{{Scenario: e.search.Scenario, Implementation: e.search.Implementation}},
 		Locks:    e.search.Locks, GateView: e.gateView,
 	}
 	for _, axis := range e.varied {
-		sweep.Variations = append(sweep.Variations, axis.Ends())
+		plan.Variations = append(plan.Variations, axis.Ends())
 	}
-	points, err := sweep.Points()
+	points, err := plan.Points()
 	if err != nil {
 		return "", err
 	}
-	return chart.Conditions(points), nil
+	return sweep.Conditions(points), nil
 }
 
 func (e *envelopeCommand) axes(cmd *cobra.Command) ([]envelope.Axis, error) {
@@ -196,7 +196,7 @@ func (e *envelopeCommand) nameAxes(axes []envelope.Axis) error {
 		e.names = append(e.names, axis.Magnitude.String())
 	}
 	e.names = append(e.names, make([]string, len(e.predicted))...)
-	known := slices.Concat(e.vary, chart.PredictionNames(len(e.predicted)))
+	known := slices.Concat(e.vary, sweep.PredictionNames(len(e.predicted)))
 	for _, text := range e.labels {
 		name, label, _ := strings.Cut(text, "=")
 		i := slices.Index(known, name)

@@ -13,6 +13,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/table"
 	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/reports/sweep"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/envelope"
 	"github.com/picklock-dev/picklock/scenarios/table/trial"
@@ -92,14 +93,14 @@ func (e *envelopeCommand) writeFigure(out io.Writer, s *scenarios.Scenario, draw
 		figure = figure.WithRemark(conditions)
 	}
 	if err == nil && trial.LacksResends(s, lock) {
-		figure = figure.WithRemark(chart.NoResendNote)
+		figure = figure.WithRemark(sweep.NoResendNote)
 	}
 	if err == nil && s.DropsPackets() {
-		figure = figure.WithWarning(chart.PacketLossWarning)
+		figure = figure.WithWarning(sweep.PacketLossWarning)
 	}
 	if err == nil && e.gateView {
-		table.Wrap(out, "", "", chart.GateViewWarning)
-		figure = figure.WithWarning(chart.GateViewWarning)
+		table.Wrap(out, "", "", sweep.GateViewWarning)
+		figure = figure.WithWarning(sweep.GateViewWarning)
 	}
 	return e.figures.write(out, e.folder, envelopeName, func() (*chart.Figure, error) { return figure, err },
 		e.publishRuns)

@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/outdir"
 	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/reports/index"
+	"github.com/picklock-dev/picklock/reports/sweep"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
@@ -52,7 +53,7 @@ func plotKind(files ...string) outdir.Kind {
 	return outdir.Kind{Name: "plots", Shared: append(files, CaptionsFile), Recognize: recognizeFigure}
 }
 
-func sweepKind(totals *chart.SweepTotals) outdir.Kind {
+func sweepKind(totals *sweep.Totals) outdir.Kind {
 	tables := []string{SweepFile, index.SummaryFile, SavedSweepFile, scenarios.ScenarioFile, foundFile}
 	return outdir.Kind{
 		Name: "sweep", Files: append(tables, sweepFigureFiles(totals, chart.SweepKinds())...), Shared: []string{CaptionsFile},
@@ -64,7 +65,7 @@ func sweepKind(totals *chart.SweepTotals) outdir.Kind {
 }
 
 // sweepFigureFiles names what drawSweep can write. The planned runs are enough to tell.
-func sweepFigureFiles(totals *chart.SweepTotals, kinds []string) []string {
+func sweepFigureFiles(totals *sweep.Totals, kinds []string) []string {
 	files := append(FigureFiles("", kinds...), SweepPageFile)
 	for _, kind := range kinds {
 		files = append(files, FigureFiles("", kind+"-map", kind+"-map-*")...)

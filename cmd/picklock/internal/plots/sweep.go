@@ -18,7 +18,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/near"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
-	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/reports/sweep"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -177,7 +177,7 @@ func (s *sweepCommand) another(text string) ([][]scenarios.Variation, error) {
 
 func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 	ctx := cmd.Context()
-	sweep, err := s.sweep(cmd, append(args, sweepScenario)[0])
+	runs, err := s.sweep(cmd, append(args, sweepScenario)[0])
 	if err != nil {
 		return err
 	}
@@ -186,34 +186,42 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 		return cli.Internal(err)
 	}
 	defer table.Close()
-	totals := &chart.SweepTotals{Table: table}
-	names := slices.Concat(sweep.Names(), s.quantities(), strings.Split(s.find, ","),
-		chart.PredictionNames(len(s.predicted)))
-	if totals.Labels, err = chart.ParseLabels(s.labels, names); err != nil {
+	names := slices.Concat(runs.Names(), s.quantities(), strings.Split(s.find, ","),
+		sweep.PredictionNames(len(s.predicted)))
+	labels, err := sweep.ParseLabels(s.labels, names)
+	if err != nil {
 		return cli.Usage("--label %w", err)
 	}
-	if err := s.check(cmd, sweep); err != nil {
+	if err := s.check(cmd, runs); err != nil {
 		return err
 	}
-	if err := s.real.prepare(cmd, sweep); err != nil {
+	if err := s.real.prepare(cmd, runs); err != nil {
 		return err
 	}
-	if err := s.plan(sweep, totals); err != nil {
-		return err
-	}
-	if err := addPredictions(totals, s.predicted); err != nil {
-		return err
-	}
-	folder, err := s.folder(cmd, sweep, totals, nil)
+	results := &sweep.Accumulator{Table: table}
+	err = s.plan(runs, results)
 	if err != nil {
 		return err
 	}
-	err = s.perform(cmd, sweep, totals)
+	planned, err := s.totals(results, labels)
+	if err != nil {
+		return err
+	}
+	folder, err := s.folder(cmd, runs, planned, nil)
+	if err != nil {
+		return err
+	}
+	err = s.perform(cmd, runs, results)
+	if err != nil {
+		return err
+	}
+	totals, err := s.totals(results, labels)
+	if err != nil {
+		return err
+	}
 	ran, all := totals.Runs()
 	progress := fmt.Sprintf("after %d of %s", ran, quantity.Plural(all, "run"))
 	switch {
-	case err != nil:
-		return err
 	case ran == 0 && ctx.Err() != nil:
 		return cli.Fail(cli.ExitUnknown, "interrupted before any run finished; nothing was written")
 	case ran == 0:
@@ -224,12 +232,12 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 	if cmd.Flags().Changed("out") {
 		folder = s.kind(folder, totals).Destination(folder, ran == all || ctx.Err() == nil)
 	} else {
-		folder, err = s.folder(cmd, sweep, totals, table)
+		folder, err = s.folder(cmd, runs, totals, table)
 	}
 	if err != nil {
 		return err
 	}
-	switch err = s.write(cmd, folder, sweep, totals, table); {
+	switch err = s.write(cmd, folder, runs, totals, table); {
 	case err == nil && ctx.Err() != nil:
 		return cli.Fail(cli.ExitUnknown, "interrupted "+progress+", which were written")
 	case err == nil && ran < all && !cmd.Flags().Changed("seeds"):
@@ -238,39 +246,46 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 	return err
 }
 
+// totals returns the results so far, with the user's labels and formulas.
+func (s *sweepCommand) totals(results *sweep.Accumulator, labels map[string]string) (*sweep.Totals, error) {
+	totals := results.Totals()
+	totals.Labels = labels
+	return totals, addPredictions(totals, s.predicted)
+}
+
 // check refuses what cannot be measured, before the first run.
-func (s *sweepCommand) check(cmd *cobra.Command, sweep *campaign.Sweep) error {
-	notes, err := sweep.Check()
+func (s *sweepCommand) check(cmd *cobra.Command, runs *campaign.Sweep) error {
+	notes, err := runs.Check()
 	for _, note := range notes {
 		cli.WriteLine(cmd.ErrOrStderr(), "note: ", note)
 	}
 	return err
 }
 
-// plan tells the totals which runs to expect.
-func (s *sweepCommand) plan(sweep *campaign.Sweep, totals *chart.SweepTotals) error {
-	points, err := sweep.Points()
+// plan tells the accumulator which runs to expect.
+func (s *sweepCommand) plan(runs *campaign.Sweep, results *sweep.Accumulator) error {
+	points, err := runs.Points()
 	for i := range points {
 		points[i].RoundTrip = s.real.trips[points[i].Implementation]
-		totals.Plan(points[i], sweep.Seeds.Len())
+		results.Plan(points[i], runs.Seeds.Len())
 	}
 	for _, point := range points {
 		if _, onServer := s.real.trips[point.Implementation]; onServer {
 			point.Real, point.Profile = true, ""
-			totals.Plan(point, 1)
+			results.Plan(point, 1)
 		}
 	}
 	return err
 }
 
 // perform runs the sweep.
-func (s *sweepCommand) perform(cmd *cobra.Command, sweep *campaign.Sweep, totals *chart.SweepTotals) error {
+func (s *sweepCommand) perform(cmd *cobra.Command, runs *campaign.Sweep, results *sweep.Accumulator) error {
 	enough, cancel := s.flags.Enough(cmd.Context())
 	defer cancel()
 	p := save.NewProgress(cmd.ErrOrStderr(), "sweeping")
 	defer p.End()
-	sweep.Enough, sweep.Progress = enough, p.Runs
-	return sweep.Each(cmd.Context(), func(run measure.SweepRun) error {
+	runs.Enough, runs.Progress = enough, p.Runs
+	return runs.Each(cmd.Context(), func(run measure.SweepRun) error {
 		if _, problem, bad := strings.Cut(run.Error, declared.BadParameter); bad {
 			return cli.Usage("%s: %s", run.Implementation, problem)
 		}
@@ -278,7 +293,7 @@ func (s *sweepCommand) perform(cmd *cobra.Command, sweep *campaign.Sweep, totals
 		if s.found == nil && run.Found() {
 			s.found = &run
 		}
-		if err := totals.Add(run); err != nil {
+		if err := results.Add(run); err != nil {
 			return cli.Internal(err)
 		}
 		return nil

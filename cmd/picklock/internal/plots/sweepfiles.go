@@ -14,6 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/outdir"
 	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/reports/index"
+	"github.com/picklock-dev/picklock/reports/sweep"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -21,10 +22,10 @@ import (
 // folder is that of --out. Otherwise the scenario and the quantities name it, with a number if it has another sweep.
 // Before the runs, there is no table to tell that by.
 func (s *sweepCommand) folder(
-	cmd *cobra.Command, sweep *campaign.Sweep, totals *chart.SweepTotals, table *disk.Spool,
+	cmd *cobra.Command, runs *campaign.Sweep, totals *sweep.Totals, table *disk.Spool,
 ) (string, error) {
 	quantities := cli.FileName(strings.Join(s.quantities(), " "))
-	usual := filepath.Join(cli.OutputFolder, "sweep", sweep.Entrants[0].Scenario.Name, quantities)
+	usual := filepath.Join(cli.OutputFolder, "sweep", runs.Entrants[0].Scenario.Name, quantities)
 	return cli.ResultFolder(cmd, usual, func(dir string) error {
 		if file := filepath.Join(dir, SweepFile); table != nil && table.Conflicts(file) {
 			return &outdir.ConflictError{File: file, Why: "has other runs"}
@@ -44,7 +45,7 @@ func (s *sweepCommand) reads(file string) bool {
 
 // kind leaves out the scenario if the sweep's input is in its place already, and is the user's. So one can edit a
 // sweep's scenario and run it into the same directory.
-func (s *sweepCommand) kind(dir string, totals *chart.SweepTotals) outdir.Kind {
+func (s *sweepCommand) kind(dir string, totals *sweep.Totals) outdir.Kind {
 	kind := sweepKind(totals)
 	recorded := outdir.Kind{Name: kind.Name, Files: []string{scenarios.ScenarioFile}}
 	if s.reads(filepath.Join(dir, scenarios.ScenarioFile)) && recorded.Check(dir) != nil {
@@ -55,7 +56,7 @@ func (s *sweepCommand) kind(dir string, totals *chart.SweepTotals) outdir.Kind {
 
 // write writes the tables and the figures.
 func (s *sweepCommand) write(
-	cmd *cobra.Command, folder string, sweep *campaign.Sweep, totals *chart.SweepTotals, table *disk.Spool,
+	cmd *cobra.Command, folder string, runs *campaign.Sweep, totals *sweep.Totals, table *disk.Spool,
 ) error {
 	out := cmd.OutOrStdout()
 	failed := totals.WriteText(out)
@@ -93,7 +94,7 @@ func (s *sweepCommand) write(
 	if s.find != "" {
 		fmt.Fprintf(out, "the plot for --find %s is %q\n", s.find, findPlot)
 	}
-	s.sayFound(out, folder, sweep)
+	s.sayFound(out, folder, runs)
 	sayIncomplete(out, totals)
 	if failed != nil {
 		return cli.Fail(cli.ExitUnknown, fmt.Sprintf("a run failed: %s, %s, seed %d: %s", failed.Implementation,

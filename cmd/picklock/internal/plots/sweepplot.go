@@ -17,6 +17,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/table"
 	"github.com/picklock-dev/picklock/internal/base/textfile"
 	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/reports/sweep"
 )
 
 // SweepPageFile is the page with all figures of a sweep.
@@ -41,7 +42,7 @@ func registerPredictions(cmd *cobra.Command, formulas *[]string) {
 		"'throughput=1/(work + 2ms)'; repeatable")
 }
 
-func addPredictions(totals *chart.SweepTotals, formulas []string) error {
+func addPredictions(totals *sweep.Totals, formulas []string) error {
 	for _, text := range formulas {
 		if err := totals.Predict(text); err != nil {
 			return cli.Usage("--predicted %.60q: %w", text, err)
@@ -59,19 +60,21 @@ func (f *figureFlags) registerScales(cmd *cobra.Command) {
 
 // drawSweep writes the figures of a sweep and their page, and counts them. Where several quantities were varied and
 // there are several locks, each value of the others has a folder of plots.
-func (f *figureFlags) drawSweep(out io.Writer, d *draft, totals *chart.SweepTotals, kinds []string) (int, error) {
-	totals.XScale, totals.YScale = f.xScale, f.yScale
+func (f *figureFlags) drawSweep(out io.Writer, d *draft, totals *sweep.Totals, kinds []string) (int, error) {
+	figuresOf := func(part *sweep.Totals) chart.Sweep {
+		return chart.Sweep{Totals: part, XScale: f.xScale, YScale: f.yScale}
+	}
 	maps, names := map[string]*chart.Figure{}, []string{}
-	for _, m := range totals.HeatMaps() {
+	for _, m := range figuresOf(totals).HeatMaps() {
 		if kind, _, _ := strings.Cut(m.Name, "-map"); slices.Contains(kinds, kind) {
 			maps[cli.FileName(m.Name)], names = m.Figure, append(names, cli.FileName(m.Name))
 		}
 	}
 	var all []chart.NamedFigure
-	drawIn := func(sub string, names []string, part *chart.SweepTotals) error {
+	drawIn := func(sub string, names []string, part *sweep.Totals) error {
 		_, err := f.draw(out, d, sub, names, func(name string) (figure *chart.Figure, err error) {
 			if figure = maps[name]; figure == nil {
-				figure, err = part.Draw(name)
+				figure, err = figuresOf(part).Draw(name)
 			}
 			if err == nil {
 				all = append(all, chart.NamedFigure{Name: path.Join(sub, name), Figure: figure})
@@ -91,7 +94,7 @@ func (f *figureFlags) drawSweep(out io.Writer, d *draft, totals *chart.SweepTota
 	if err := drawIn("", names, nil); err != nil {
 		return 0, err
 	}
-	page := disk.File{Name: SweepPageFile, Write: func(w io.Writer) error { return totals.WritePage(w, all) }}
+	page := disk.File{Name: SweepPageFile, Write: func(w io.Writer) error { return figuresOf(totals).WritePage(w, all) }}
 	if err := disk.WriteFiles(d.dir, page); err != nil {
 		return 0, cli.Internal(err)
 	}
@@ -126,12 +129,12 @@ func (p *plotCommand) redraw(cmd *cobra.Command, file string) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
-	totals, err := chart.ReadSweep([]byte(text))
+	totals, err := sweep.Read([]byte(text))
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
-	names := slices.Concat(totals.Names(), chart.PredictionNames(len(p.predicted)))
-	if totals.Labels, err = chart.ParseLabels(p.labels, names); err != nil {
+	names := slices.Concat(totals.Names(), sweep.PredictionNames(len(p.predicted)))
+	if totals.Labels, err = sweep.ParseLabels(p.labels, names); err != nil {
 		return cli.Usage("--label %w", err)
 	}
 	if len(p.locks) > 0 {
@@ -172,7 +175,7 @@ func (p *plotCommand) redraw(cmd *cobra.Command, file string) error {
 }
 
 // sayIncomplete ends the output with what the figures of a sweep lack.
-func sayIncomplete(out io.Writer, totals *chart.SweepTotals) {
+func sayIncomplete(out io.Writer, totals *sweep.Totals) {
 	if missing := totals.Incomplete(); missing != "" {
 		fmt.Fprintln(out)
 		table.Wrap(out, "", "", missing)

@@ -1,4 +1,4 @@
-package chart
+package sweep
 
 import (
 	"slices"
@@ -11,12 +11,12 @@ import (
 const PacketLossWarning = "Throughput is confirmed on real Linux up to 10 % of packet loss. " +
 	"Shares of runs with an overlap can be half the real ones."
 
-func (t *SweepTotals) packetLossWarning() string {
+func (t *Totals) packetLossWarning() string {
 	isDrop := func(text string) bool {
 		templates, err := faults.ParseTemplates(text, time.Second)
 		return err == nil && len(templates) == 1 && templates[0].Low().Kind == faults.Drop
 	}
-	if t.some(func(c *sweepCell) bool { return slices.ContainsFunc(c.faults(), isDrop) }) {
+	if t.Some(func(c *Cell) bool { return slices.ContainsFunc(c.faults(), isDrop) }) {
 		return PacketLossWarning
 	}
 	return ""

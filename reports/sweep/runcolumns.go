@@ -1,10 +1,12 @@
-package chart
+package sweep
 
 import (
 	"slices"
 	"strconv"
 
 	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/reports/stats"
+	"github.com/picklock-dev/picklock/reports/wording"
 )
 
 // runColumn is a column of the CSV that has a row for each run. Its cell is empty if the run has no such value.
@@ -30,14 +32,9 @@ func counted(of func(*measure.Summary) int) summaryCell {
 	return func(s *measure.Summary) string { return strconv.Itoa(of(s)) }
 }
 
-func ifKnown(cell string, known bool) string {
-	if !known {
-		return ""
-	}
-	return cell
+func longest(d measure.Distribution) string {
+	return wording.IfKnown(wording.Seconds(d.Quantile(1000)), len(d) > 0)
 }
-
-func longest(d measure.Distribution) string { return ifKnown(secondsOf(d.Quantile(1000)), len(d) > 0) }
 
 func quantileColumns(
 	name, unit string, render func(int64) string, of func(*measure.Summary) measure.Distribution,
@@ -45,7 +42,7 @@ func quantileColumns(
 	suffixes := []string{"_p50", "_p99", "_p999", "_greatest"}
 	for i, thousandths := range []int{500, 990, 999, 1000} {
 		columns = append(columns, lockColumn(name+suffixes[i]+unit, func(s *measure.Summary) string {
-			return ifKnown(render(of(s).Quantile(thousandths)), len(of(s)) > 0)
+			return wording.IfKnown(render(of(s).Quantile(thousandths)), len(of(s)) > 0)
 		}))
 	}
 	return columns
@@ -54,7 +51,7 @@ func quantileColumns(
 func meanColumn(name string, of func(*measure.Summary) *measure.Waiting) runColumn {
 	return lockColumn(name, func(s *measure.Summary) string {
 		mean, known := of(s).Mean()
-		return ifKnown(decimal(mean.Seconds(), 6), known)
+		return wording.IfKnown(wording.Decimal(mean.Seconds(), 6), known)
 	})
 }
 
@@ -68,25 +65,29 @@ func windowColumn(name string, cell func(*measure.Window) string) runColumn {
 }
 
 func jainCell(index int64, s *measure.Summary) string {
-	return ifKnown(decimal(float64(index)/million, 3), s.Got > 0)
+	return wording.IfKnown(wording.Decimal(float64(index)/stats.JainScale, 3), s.Got > 0)
 }
 
 // runColumns follow those that name the run. Readers may go by position, so a new one goes at the end.
 var runColumns = slices.Concat(
 	[]runColumn{
-		columnFor(anySubject, "span_s", func(s *measure.Summary) string { return secondsOf(int64(s.Span)) }),
+		columnFor(anySubject, "span_s", func(s *measure.Summary) string { return wording.Seconds(int64(s.Span)) }),
 		lockColumn("got", counted(func(s *measure.Summary) int { return s.Got })),
 		lockColumn("re_entries", counted(func(s *measure.Summary) int { return s.Reentered })),
 		lockColumn("refused", counted(func(s *measure.Summary) int { return s.Refused })),
 		lockColumn("unknown", counted(func(s *measure.Summary) int { return s.Unknown })),
 		lockColumn("open", counted(func(s *measure.Summary) int { return s.Open })),
 		lockColumn("grants_per_s", func(s *measure.Summary) string {
-			return ifKnown(decimal(throughput(s), max(3, rateDigits(throughput(s)))), s.Span > 0)
+			return wording.IfKnown(wording.Decimal(throughput(s), max(3, rateDigits(throughput(s)))), s.Span > 0)
 		}),
 	},
-	quantileColumns("wait", "_s", secondsOf, func(s *measure.Summary) measure.Distribution { return s.Waits }),
-	quantileColumns("handoff", "_s", secondsOf, func(s *measure.Summary) measure.Distribution { return s.HandOverTimes }),
-	quantileColumns("overtaken", "", countOf, func(s *measure.Summary) measure.Distribution { return s.Overtakes }),
+	quantileColumns("wait", "_s", wording.Seconds, func(s *measure.Summary) measure.Distribution { return s.Waits }),
+	quantileColumns("handoff", "_s", wording.Seconds, func(s *measure.Summary) measure.Distribution {
+		return s.HandOverTimes
+	}),
+	quantileColumns("overtaken", "", wording.Integer, func(s *measure.Summary) measure.Distribution {
+		return s.Overtakes
+	}),
 	[]runColumn{
 		lockColumn("overlaps", counted(func(s *measure.Summary) int { return len(s.Overlaps) })),
 		lockColumn("most_waiting", counted(func(s *measure.Summary) int { return s.MostWaiting })),
@@ -101,10 +102,10 @@ var runColumns = slices.Concat(
 		columnFor(anySubject, "steady", func(s *measure.Summary) string { return strconv.FormatBool(s.Steady) }),
 		{"server", func(r *measure.SweepRun) string { return serverText(r.Profile, r.Real, r.Saturated) }},
 		lockColumn("longest_overlap_s", func(s *measure.Summary) string {
-			return ifKnown(longest(s.Overlaps), s.MostHolders > 0)
+			return wording.IfKnown(longest(s.Overlaps), s.MostHolders > 0)
 		}),
 		lockColumn("most_holders", func(s *measure.Summary) string {
-			return ifKnown(strconv.Itoa(s.MostHolders), s.MostHolders > 0)
+			return wording.IfKnown(strconv.Itoa(s.MostHolders), s.MostHolders > 0)
 		}),
 		windowColumn("rounds", func(w *measure.Window) string { return strconv.Itoa(w.Rounds) }),
 		windowColumn("littles_law", func(w *measure.Window) string {
@@ -117,7 +118,7 @@ var runColumns = slices.Concat(
 		columnFor(loopsOnly, "takeovers", counted(func(s *measure.Summary) int { return s.Loop.Takeovers })),
 		columnFor(loopsOnly, "longest_leaderless_s", func(s *measure.Summary) string { return longest(s.Loop.Leaderless) }),
 		columnFor(loopsOnly, "longest_duty_gap_s", func(s *measure.Summary) string {
-			return ifKnown(secondsOf(int64(s.Loop.LongestGap)), s.Loop.LongestGap >= 0)
+			return wording.IfKnown(wording.Seconds(int64(s.Loop.LongestGap)), s.Loop.LongestGap >= 0)
 		}),
 	},
 )

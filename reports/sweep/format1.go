@@ -1,4 +1,4 @@
-package chart
+package sweep
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/textfile"
+	"github.com/picklock-dev/picklock/reports/stats"
 )
 
 // format1Cell has the keys by which a cell of format 1 says how it was measured. Each is absent if the release that
@@ -23,7 +24,7 @@ type format1Cell struct {
 }
 
 // upgradeFormat1 completes the cells that were decoded from a file of format 1.
-func upgradeFormat1(text []byte, cells []*sweepCell) error {
+func upgradeFormat1(text []byte, cells []*Cell) error {
 	var saved struct {
 		Cells []format1Cell `json:"cells"`
 	}
@@ -48,46 +49,46 @@ func upgradeFormat1(text []byte, cells []*sweepCell) error {
 }
 
 // upgrade is given the number of the whole sweep's unknown results that lack a reason.
-func (old format1Cell) upgrade(c *sweepCell, unexplained int) {
+func (old format1Cell) upgrade(c *Cell, unexplained int) {
 	c.GateView, c.EndsAtLastHold = old.View == "gate", !c.Steady && !old.SpansWaits
-	if c.Real && c.Measured == 1 && c.Figures != nil && c.Figures[jainKind].N == 0 { // some files have only the sum
-		c.Figures[jainKind] = spread{}.with(float64(c.Jain) / million)
+	if c.Real && c.Measured == 1 && c.Figures != nil && c.Figures[Jain].N == 0 { // some files have only the sum
+		c.Figures[Jain] = stats.Spread{}.With(float64(c.Jain) / stats.JainScale)
 	}
 	if !old.SplitsUnknown && c.Unknown > 0 {
 		c.Unexplained = c.Unknown
-		c.Caveats = append(c.Caveats, caveat{Kinds: []string{violatedKind}, Text: fmt.Sprintf(
+		c.Caveats = append(c.Caveats, Caveat{Kinds: []string{Violated}, Text: fmt.Sprintf(
 			"An earlier release did not save why %s had an unknown result. The shares count such runs, and are too low if "+
 				"the checker gave up on any; run the sweep again.", quantity.Plural(unexplained, "run"))})
 	}
 	if !old.CountsWholeSpan {
 		c.Caveats = append(c.Caveats,
-			caveat{Kinds: []string{meanWaitKind}, Missing: true, Text: "an earlier release saved this sweep without it"})
+			Caveat{Kinds: []string{MeanWait}, Missing: true, Text: "an earlier release saved this sweep without it"})
 	}
 	if !old.CountsWholeSpan && !c.Steady {
 		c.warn("An earlier release counted only from the end of the first hold to the start of the last; run the sweep "+
-			"again.", func(k *sweepKind) bool { return strings.HasSuffix(k.column, "_per_grant") })
+			"again.", func(k *Metric) bool { return strings.HasSuffix(k.Column, "_per_grant") })
 	}
-	if old.View == "" && c.ran() && !c.Real && old.couldLoseALease(c) {
-		c.Caveats = append(c.Caveats, caveat{Text: "An earlier release excused overlaps and stopped holders at their " +
+	if old.View == "" && c.Ran() && !c.Real && old.couldLoseALease(c) {
+		c.Caveats = append(c.Caveats, Caveat{Text: "An earlier release excused overlaps and stopped holders at their " +
 			"lease, so this sweep may lack overlaps and its rates may be too high; run it again."})
 	}
-	if slices.Contains(c.flaws(), stuckFlaw) {
+	if slices.Contains(c.Flaws(), StuckFlaw) {
 		upgradeStuckRuns(c)
 	}
 }
 
 // upgradeStuckRuns is for a cell with stuck runs. If it lacks their number, that is known only if all were stuck.
-func upgradeStuckRuns(c *sweepCell) {
+func upgradeStuckRuns(c *Cell) {
 	if c.EndsAtLastHold {
 		c.warn("An earlier release measured these rates only up to the last hold, so those of stuck runs can be too high; "+
-			"run the sweep again.", (*sweepKind).showsRate)
+			"run the sweep again.", (*Metric).showsRate)
 	}
 	if c.StuckRuns > 0 {
 		return
 	}
 	all := c.Measured == 1
 	for shown, n := range c.Shown { // order-free: any one suffices
-		all = all || n == c.Measured && c.flawOf(shown) == stuckFlaw
+		all = all || n == c.Measured && c.flawOf(shown) == StuckFlaw
 	}
 	if all {
 		c.StuckRuns = c.Measured
@@ -95,28 +96,28 @@ func upgradeStuckRuns(c *sweepCell) {
 	}
 	c.StuckUncounted = true
 	c.warn("An earlier release saved the stuck runs together with any others; run the sweep again to see them apart.",
-		func(k *sweepKind) bool { return !k.ofViolations })
+		func(k *Metric) bool { return !k.ofViolations })
 }
 
 // warn adds a caveat about some kinds of figures.
-func (c *sweepCell) warn(text string, isAbout func(*sweepKind) bool) {
-	warning := caveat{Text: text}
-	for i := range sweepKinds {
-		if isAbout(&sweepKinds[i]) {
-			warning.Kinds = append(warning.Kinds, sweepKinds[i].name)
+func (c *Cell) warn(text string, isAbout func(*Metric) bool) {
+	warning := Caveat{Text: text}
+	for i := range metrics {
+		if isAbout(&metrics[i]) {
+			warning.Kinds = append(warning.Kinds, metrics[i].Name)
 		}
 	}
 	c.Caveats = append(c.Caveats, warning)
 }
 
 // couldLoseALease is false if the cell is known to have had no fault, and work of less than half a lease.
-func (old format1Cell) couldLoseALease(c *sweepCell) bool {
+func (old format1Cell) couldLoseALease(c *Cell) bool {
 	if c.Workload == nil || len(c.faults()) > 0 || !c.Steady && !old.SpansWaits {
 		return true
 	}
 	longest := func(span string) float64 {
 		ends := strings.Split(span, "..")
-		return numberOf(ends[len(ends)-1])
+		return NumberOf(ends[len(ends)-1])
 	}
 	lease, latency := c.timing()
 	const messages = 10 // of an acquire and some writes
@@ -124,5 +125,5 @@ func (old format1Cell) couldLoseALease(c *sweepCell) bool {
 	for _, work := range c.Workload.Work {
 		hold += longest(work)
 	}
-	return 2*hold >= numberOf(lease)
+	return 2*hold >= NumberOf(lease)
 }

@@ -1,4 +1,4 @@
-package chart
+package sweep
 
 import (
 	"cmp"
@@ -8,7 +8,8 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
-	"github.com/picklock-dev/picklock/reports/chart/formula"
+	"github.com/picklock-dev/picklock/reports/formula"
+	"github.com/picklock-dev/picklock/reports/stats"
 )
 
 func sweepRows(runs []measure.SweepRun) [][]string {
@@ -19,7 +20,7 @@ func sweepRows(runs []measure.SweepRun) [][]string {
 	for _, column := range runColumns {
 		header = append(header, column.name)
 	}
-	rows := [][]string{append(header, variedColumns...)}
+	rows := [][]string{append(header, VariedColumns...)}
 	for i := range runs {
 		r := &runs[i]
 		result := "failed"
@@ -34,28 +35,29 @@ func sweepRows(runs []measure.SweepRun) [][]string {
 		for _, column := range runColumns {
 			row = append(row, column.cell(r))
 		}
-		rows = append(rows, append(row, variedCells(r.Value, r.Besides)...))
+		rows = append(rows, append(row, VariedCells(r.Value, r.Besides)...))
 	}
 	return rows
 }
 
-// variedColumns have the first two varied values as plain numbers, which text such as "500ms" is not.
-var variedColumns = []string{"varied_value", "varied_value_2"}
+// VariedColumns have the first two varied values as plain numbers, which text such as "500ms" is not.
+var VariedColumns = []string{"varied_value", "varied_value_2"}
 
-func variedCells(value, besides string) []string {
+// VariedCells fills the VariedColumns of a row.
+func VariedCells(value, besides string) []string {
 	for _, second := range furtherQuantities(besides) {
-		return []string{numberCell(value), numberCell(second)}
+		return []string{NumberCell(value), NumberCell(second)}
 	}
-	return []string{numberCell(value), ""}
+	return []string{NumberCell(value), ""}
 }
 
-// numberCell is a varied value as a formula counts it; empty for a word.
-func numberCell(value string) string {
+// NumberCell is a varied value as a formula counts it; empty for a word.
+func NumberCell(value string) string {
 	n, numeric := formula.Number(value)
 	if !numeric {
 		return ""
 	}
-	return strconv.FormatFloat(rounded(n, 15), 'f', -1, 64)
+	return strconv.FormatFloat(stats.Round(n, 15), 'f', -1, 64)
 }
 
 // utilization is empty where servers take no time.

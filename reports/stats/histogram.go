@@ -1,4 +1,4 @@
-package chart
+package stats
 
 import (
 	"maps"
@@ -15,55 +15,55 @@ const (
 	significantBits = 10
 )
 
-const roundedNote = " Values are rounded by less than 0.1 %."
-
-// histogram counts the non-negative values of any number of runs.
-type histogram struct {
+// Histogram counts the non-negative values of any number of runs.
+type Histogram struct {
 	counts  map[int64]int
-	n       int
-	exact   bool // never round
-	rounded bool
+	N       int
+	Exact   bool // never round
+	Rounded bool
 	sorted  []int64 // the keys of counts, or nil
 }
 
-func (h *histogram) addAll(d measure.Distribution) {
+// AddAll counts the values of a run.
+func (h *Histogram) AddAll(d measure.Distribution) {
 	for value, times := range d.Counts {
-		h.add(value, times)
+		h.Add(value, times)
 	}
 }
 
-func (h *histogram) merge(other *histogram) {
-	if other.rounded {
+func (h *Histogram) merge(other *Histogram) {
+	if other.Rounded {
 		h.round()
 	}
 	for value, times := range other.Counts {
-		h.add(value, times)
+		h.Add(value, times)
 	}
 }
 
-func (h *histogram) add(value int64, times int) {
+// Add counts a value a number of times.
+func (h *Histogram) Add(value int64, times int) {
 	if h.counts == nil {
 		h.counts = map[int64]int{}
 	}
-	if drop := bits.Len64(uint64(value)) - significantBits; h.rounded && drop > 0 {
+	if drop := bits.Len64(uint64(value)) - significantBits; h.Rounded && drop > 0 {
 		value = value>>drop<<drop | 1<<(drop-1)
 	}
 	h.counts[value] += times
-	h.n, h.sorted = h.n+times, nil
-	if len(h.counts) > exactValues && !h.exact {
+	h.N, h.sorted = h.N+times, nil
+	if len(h.counts) > exactValues && !h.Exact {
 		h.round()
 	}
 }
 
-func (h *histogram) round() {
-	if exact := *h; !exact.rounded {
-		*h = histogram{rounded: true}
+func (h *Histogram) round() {
+	if exact := *h; !exact.Rounded {
+		*h = Histogram{Rounded: true}
 		h.merge(&exact)
 	}
 }
 
 // Counts yields the distinct values in ascending order, each with its count.
-func (h *histogram) Counts(yield func(value int64, times int) bool) {
+func (h *Histogram) Counts(yield func(value int64, times int) bool) {
 	if h.sorted == nil {
 		h.sorted = slices.Sorted(maps.Keys(h.counts))
 	}
@@ -74,9 +74,12 @@ func (h *histogram) Counts(yield func(value int64, times int) bool) {
 	}
 }
 
+// Occurrences says how often a value occurs.
+func (h *Histogram) Occurrences(value int64) int { return h.counts[value] }
+
 // Quantile is defined as for measure.Distribution.
-func (h *histogram) Quantile(thousandths int) int64 {
-	rank := (h.n*thousandths + 999) / 1000
+func (h *Histogram) Quantile(thousandths int) int64 {
+	rank := (h.N*thousandths + 999) / 1000
 	for value, times := range h.Counts {
 		if rank -= times; rank <= 0 {
 			return value

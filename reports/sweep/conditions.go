@@ -1,4 +1,4 @@
-package chart
+package sweep
 
 import (
 	"cmp"
@@ -10,11 +10,12 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/reports/wording"
 )
 
-// conditions says under which assumptions the runs were measured.
-func (t *SweepTotals) conditions() string {
-	t = t.only((*sweepCell).ran)
+// Conditions says under which assumptions the runs were measured.
+func (t *Totals) Conditions() string {
+	t = t.Only((*Cell).Ran)
 	notes := []string{
 		t.workloadNote(), t.faultsNote(), t.resendNote(), t.optionsNote(), t.tickNote(), t.windowNote(),
 		t.capacityNote(), t.roundTripNote(),
@@ -25,23 +26,27 @@ func (t *SweepTotals) conditions() string {
 // Conditions words the workload, the faults and the settings of some runs as the caption of a sweep does. The runs
 // need no results.
 func Conditions(points []measure.SweepRun) string {
-	t := totalsOf(points)
-	return sentences(t.workloadNote(), t.faultsNote(), t.optionsNote(), t.tickNote())
+	var all Accumulator
+	for i := range points {
+		all.count(&points[i])
+	}
+	t := all.Totals()
+	return wording.Sentences(t.workloadNote(), t.faultsNote(), t.optionsNote(), t.tickNote())
 }
 
 // tickNote names a tick that is not ZooKeeper's default, since a session expires up to one tick late.
-func (t *SweepTotals) tickNote() string {
-	tickOf := func(c *sweepCell) time.Duration { return cmp.Or(c.Workload, &measure.Workload{}).Tick }
-	text := t.only(func(c *sweepCell) bool { return !c.Real }).byLock(func(lock *SweepTotals) string {
-		if !lock.some(func(c *sweepCell) bool { return tickOf(c) > 0 }) {
+func (t *Totals) tickNote() string {
+	tickOf := func(c *Cell) time.Duration { return cmp.Or(c.Workload, &measure.Workload{}).Tick }
+	text := t.Only(func(c *Cell) bool { return !c.Real }).byLock(func(lock *Totals) string {
+		if !lock.Some(func(c *Cell) bool { return tickOf(c) > 0 }) {
 			return ""
 		}
-		return lock.settingText(func(c *sweepCell) string { return durationLabel(cmp.Or(tickOf(c), usualTick).Seconds()) })
+		return lock.settingText(func(c *Cell) string { return wording.Duration(cmp.Or(tickOf(c), usualTick).Seconds()) })
 	})
 	if text == "" {
 		return ""
 	}
-	return "ZooKeeper's tick, by default " + durationLabel(usualTick.Seconds()) + ": " + text + "."
+	return "ZooKeeper's tick, by default " + wording.Duration(usualTick.Seconds()) + ": " + text + "."
 }
 
 const usualTick = 2 * time.Second
@@ -49,10 +54,10 @@ const usualTick = 2 * time.Second
 // settings names what a caption says of a cell's workload, by the quantity that varies it.
 var settings = []struct {
 	quantity, name string
-	of             func(*sweepCell) string
+	of             func(*Cell) string
 }{
-	{"clients", "", func(c *sweepCell) string { return quantity.Plural(c.Clients, "client") }},
-	{"work", "work per critical section", func(c *sweepCell) string {
+	{"clients", "", func(c *Cell) string { return quantity.Plural(c.Clients, "client") }},
+	{"work", "work per critical section", func(c *Cell) string {
 		if c.Workload == nil || c.Workload.Loop {
 			return ""
 		} else if c.Workload.Writes {
@@ -60,26 +65,26 @@ var settings = []struct {
 		}
 		return durations(c.Workload.Work)
 	}},
-	{"think", "think time", func(c *sweepCell) string {
+	{"think", "think time", func(c *Cell) string {
 		if c.Workload == nil || c.Workload.Loop {
 			return ""
 		}
 		return durations(c.Workload.Think)
 	}},
-	{"think", "delay before a loop starts", func(c *sweepCell) string {
+	{"think", "delay before a loop starts", func(c *Cell) string {
 		if c.Workload == nil || !c.Workload.Loop {
 			return ""
 		}
 		return durations(c.Workload.Think)
 	}},
-	{"", "callers give up after", func(c *sweepCell) string {
+	{"", "callers give up after", func(c *Cell) string {
 		if c.Workload == nil || len(c.Workload.Timeouts) == 0 {
 			return ""
 		}
 		return durations(c.Workload.Timeouts)
 	}},
-	{"latency", "one-way latency", func(c *sweepCell) string { _, latency := c.timing(); return valueWords(latency) }},
-	{"lease", "lease", func(c *sweepCell) string { lease, _ := c.timing(); return valueWords(lease) }},
+	{"latency", "one-way latency", func(c *Cell) string { _, latency := c.timing(); return wording.Value(latency) }},
+	{"lease", "lease", func(c *Cell) string { lease, _ := c.timing(); return wording.Value(lease) }},
 }
 
 func durations(ranges []string) string {
@@ -88,12 +93,12 @@ func durations(ranges []string) string {
 	}
 	var words []string
 	for _, text := range ranges {
-		words = append(words, valueWords(text))
+		words = append(words, wording.Value(text))
 	}
 	return quantity.Choice(words)
 }
 
-func (c *sweepCell) timing() (lease, latency string) {
+func (c *Cell) timing() (lease, latency string) {
 	times := strings.Fields(strings.ReplaceAll(c.Timing, "µ", "u"))
 	if len(times) != 3 {
 		return "", ""
@@ -102,15 +107,15 @@ func (c *sweepCell) timing() (lease, latency string) {
 }
 
 // varies reports whether the cells have several values of a quantity, which a figure then shows itself.
-func (t *SweepTotals) varies(name string) bool {
-	return len(t.distinct(func(c *sweepCell) string {
+func (t *Totals) varies(name string) bool {
+	return len(t.Distinct(func(c *Cell) string {
 		_, rest, _ := strings.Cut(" "+c.varied(), " "+name+"=")
 		value, _, _ := strings.Cut(rest, " ")
 		return value
 	})) > 1
 }
 
-func (t *SweepTotals) workloadNote() string {
+func (t *Totals) workloadNote() string {
 	var parts []string
 	for _, setting := range settings {
 		if setting.quantity != "" && t.varies(setting.quantity) {
@@ -120,7 +125,7 @@ func (t *SweepTotals) workloadNote() string {
 			parts = append(parts, strings.TrimSpace(setting.name+" "+text))
 		}
 	}
-	if t.some(func(c *sweepCell) bool { return c.Workload == nil }) {
+	if t.Some(func(c *Cell) bool { return c.Workload == nil }) {
 		parts = append(parts, "work and think time were not recorded")
 	}
 	if len(parts) == 0 {
@@ -130,9 +135,9 @@ func (t *SweepTotals) workloadNote() string {
 }
 
 // settingText gives each lock's value of a setting.
-func (t *SweepTotals) settingText(of func(*sweepCell) string) string {
-	return t.byLock(func(lock *SweepTotals) string {
-		values := lock.distinct(of)
+func (t *Totals) settingText(of func(*Cell) string) string {
+	return t.byLock(func(lock *Totals) string {
+		values := lock.Distinct(of)
 		if len(values) > 1 { // it follows what was varied, as times that are given in leases do
 			return "from " + enclosed(values[0]) + " to " + enclosed(values[len(values)-1])
 		}
@@ -149,15 +154,15 @@ func enclosed(text string) string {
 }
 
 // faultsNote says nothing of a sweep without faults, since a stored one may have left them out.
-func (t *SweepTotals) faultsNote() string {
-	if !t.some(func(c *sweepCell) bool { return len(c.faults()) > 0 }) {
+func (t *Totals) faultsNote() string {
+	if !t.Some(func(c *Cell) bool { return len(c.faults()) > 0 }) {
 		return ""
 	}
-	return "Faults: " + t.byLock((*SweepTotals).faultsText) + "."
+	return "Faults: " + t.byLock((*Totals).faultsText) + "."
 }
 
-func (t *SweepTotals) resendNote() string {
-	if t.some(func(c *sweepCell) bool { return c.Workload != nil && c.Workload.NoResend }) {
+func (t *Totals) resendNote() string {
+	if t.Some(func(c *Cell) bool { return c.Workload != nil && c.Workload.NoResend }) {
 		return NoResendNote
 	}
 	return ""
@@ -166,7 +171,7 @@ func (t *SweepTotals) resendNote() string {
 // NoResendNote names the difference by which a measurement with faults can disagree with the table of compare.
 const NoResendNote = "Unlike in compare, picklock's Redis client resends no command."
 
-func (c *sweepCell) faults() []string {
+func (c *Cell) faults() []string {
 	if c.Workload == nil {
 		return nil
 	}
@@ -174,23 +179,23 @@ func (c *sweepCell) faults() []string {
 }
 
 // faultsText words the faults that all cells have, and then the others of the first and the last cell.
-func (t *SweepTotals) faultsText() string {
+func (t *Totals) faultsText() string {
 	varied := func(fault string) bool {
-		return t.some(func(c *sweepCell) bool { return !slices.Contains(c.faults(), fault) })
+		return t.Some(func(c *Cell) bool { return !slices.Contains(c.faults(), fault) })
 	}
-	words := func(c *sweepCell, wantVaried bool) string {
+	words := func(c *Cell, wantVaried bool) string {
 		text, _ := c.timing()
 		lease, _ := time.ParseDuration(text)
 		var sentences []string
 		for _, fault := range c.faults() {
 			if varied(fault) == wantVaried {
-				sentences = append(sentences, faultSentence(fault, lease))
+				sentences = append(sentences, wording.FaultSentence(fault, lease))
 			}
 		}
 		return strings.Join(sentences, "; ")
 	}
-	common := words(t.cells[0], false)
-	first, last := words(t.cells[0], true), words(t.cells[len(t.cells)-1], true)
+	common := words(t.Cells[0], false)
+	first, last := words(t.Cells[0], true), words(t.Cells[len(t.Cells)-1], true)
 	if first == last {
 		return cmp.Or(strings.Trim(common+"; "+first, "; "), "none")
 	}
@@ -199,11 +204,11 @@ func (t *SweepTotals) faultsText() string {
 }
 
 // optionsNote gives the options that decide a lock's timing, such as how often it polls, unless its name has them.
-func (t *SweepTotals) optionsNote() string {
-	text := t.byLock(func(lock *SweepTotals) string {
+func (t *Totals) optionsNote() string {
+	text := t.byLock(func(lock *Totals) string {
 		var options []string
-		if c := lock.cells[0]; c.Workload != nil {
-			named := strings.Fields(t.label(c.Lock, c.Lock))
+		if c := lock.Cells[0]; c.Workload != nil {
+			named := strings.Fields(t.Label(c.Lock, c.Lock))
 			for _, name := range slices.Sorted(maps.Keys(c.Workload.Options)) {
 				if option := name + "=" + c.Workload.Options[name]; !lock.varies(name) && !slices.Contains(named, option) {
 					options = append(options, option)
@@ -218,10 +223,10 @@ func (t *SweepTotals) optionsNote() string {
 	return "Options: " + text + "."
 }
 
-func (t *SweepTotals) roundTripNote() string {
-	text := t.byLock(func(lock *SweepTotals) string {
-		if trip := lock.cells[0].RoundTrip; trip > 0 {
-			return durationLabel(trip.Round(time.Microsecond).Seconds())
+func (t *Totals) roundTripNote() string {
+	text := t.byLock(func(lock *Totals) string {
+		if trip := lock.Cells[0].RoundTrip; trip > 0 {
+			return wording.Duration(trip.Round(time.Microsecond).Seconds())
 		}
 		return ""
 	})
@@ -232,15 +237,15 @@ func (t *SweepTotals) roundTripNote() string {
 }
 
 // byLock joins what is said of each lock, and names the locks unless it is the same for all.
-func (t *SweepTotals) byLock(say func(lock *SweepTotals) string) string {
+func (t *Totals) byLock(say func(lock *Totals) string) string {
 	var texts []string
 	locks := map[string][]string{}
-	for _, lock := range t.locks() {
-		text := say(t.only(func(c *sweepCell) bool { return c.Lock == lock }))
+	for _, lock := range t.Locks() {
+		text := say(t.Only(func(c *Cell) bool { return c.Lock == lock }))
 		if locks[text] == nil {
 			texts = append(texts, text)
 		}
-		locks[text] = append(locks[text], t.label(lock, lock))
+		locks[text] = append(locks[text], t.Label(lock, lock))
 	}
 	if len(texts) == 1 {
 		return texts[0]
@@ -252,78 +257,51 @@ func (t *SweepTotals) byLock(say func(lock *SweepTotals) string) string {
 	return strings.Join(texts, ", ")
 }
 
-func (t *SweepTotals) windowNote() string {
-	simulated := t.only(func(c *sweepCell) bool { return !c.Real && c.Measured > 0 })
-	if !simulated.some(func(c *sweepCell) bool { return c.Steady }) {
-		if simulated.some(func(c *sweepCell) bool { return c.Loop }) {
+func (t *Totals) windowNote() string {
+	simulated := t.Only(func(c *Cell) bool { return !c.Real && c.Measured > 0 })
+	if !simulated.Some(func(c *Cell) bool { return c.Steady }) {
+		if simulated.Some(func(c *Cell) bool { return c.Loop }) {
 			return "Whole runs, from the start of the first loop."
 		}
-		if simulated.some(func(c *sweepCell) bool { return c.EndsAtLastHold }) {
+		if simulated.Some(func(c *Cell) bool { return c.EndsAtLastHold }) {
 			return "Whole runs, from the first acquire to the end of the last hold."
 		}
 		return "Whole runs, from the first acquire to the end of the last wait or hold."
 	}
 	var perClient []float64
-	for _, c := range simulated.cells {
+	for _, c := range simulated.Cells {
 		perClient = append(perClient, float64(c.Got)/float64(c.Measured)/float64(max(c.Clients, 1)))
 	}
 	return fmt.Sprintf("Steady state: after a warm-up, %.2g or more grants per client and run.",
 		min(slices.Min(perClient), 99))
 }
 
-func (t *SweepTotals) capacityNote() string {
-	profiles := t.only(func(c *sweepCell) bool { return !c.Real }).distinct(func(c *sweepCell) string { return c.Profile })
+func (t *Totals) capacityNote() string {
+	profiles := t.Only(func(c *Cell) bool { return !c.Real }).Distinct(func(c *Cell) string { return c.Profile })
 	named := slices.DeleteFunc(slices.Clone(profiles), func(name string) bool { return name == "" })
 	if len(named) == 0 {
 		return "Requests take no server time."
 	}
 	note := "Service times: profile " + strings.Join(named, ", ")
-	if t.some(func(c *sweepCell) bool { return c.BusyProfile }) {
+	if t.Some(func(c *Cell) bool { return c.BusyProfile }) {
 		note += ", measured on a busy machine and possibly several times too high"
 	}
 	if len(named) < len(profiles) {
-		none := t.only(func(c *sweepCell) bool { return !c.Real && c.Profile == "" })
-		note += "; none for " + strings.Join(none.locks(), " and ")
+		none := t.Only(func(c *Cell) bool { return !c.Real && c.Profile == "" })
+		note += "; none for " + strings.Join(none.Locks(), " and ")
 	}
 	return note + "."
 }
 
-// fullRuns is how many runs a simulated point rests on if it lacks none.
-func (t *SweepTotals) fullRuns() (runs int) {
-	for _, c := range t.cells {
-		if !c.Real {
-			runs = max(runs, c.Runs)
-		}
-	}
-	return runs
-}
+// This file has the warnings of figures whose runs were made with the leniency of a gate.
 
-// fewerRuns labels a simulated point that rests on fewer runs than were asked for.
-func fewerRuns(runs, full int) string {
-	if runs >= full {
-		return ""
-	}
-	return quantity.Plural(runs, "run")
-}
+// GateViewWarning is what a figure says if its runs were checked as a CI check does.
+const GateViewWarning = "As a CI check sees it: excused overlaps are not counted, and a holder can be stopped at the " +
+	"end of its lease."
 
-// explainRuns says how many runs the points rest on, in the caption and in the note that replaces it in print. A run
-// counts if it has what having names, such as "an overlap".
-func (f *Figure) explainRuns(place, having string, full, fewer, missing int) {
-	if full == 0 {
-		return
+func (t *Totals) leniencyWarning() string {
+	if t.Some(func(c *Cell) bool { return c.GateView }) {
+		return GateViewWarning
 	}
-	f.caption = strings.TrimSpace(fmt.Sprintf("%s Each %s rests on %s", f.caption, place, quantity.Plural(full, "run")))
-	f.note = quantity.Plural(full, "run") + " per " + place
-	if fewer > 0 {
-		f.caption += ", unless its label gives fewer"
-		if having == "" {
-			f.note += ", unless a label gives fewer"
-		} else {
-			f.note += "; labels count the runs with " + having
-		}
-	}
-	if missing > 0 {
-		f.caption += "; no run has a value for " + quantity.Plural(missing, place)
-	}
-	f.caption, f.note = f.caption+".", f.note+"."
+	return ""
 }

@@ -1,4 +1,4 @@
-package chart
+package sweep
 
 import (
 	"cmp"
@@ -6,57 +6,56 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/reports/wording"
 )
 
-// Plan announces how many runs a point is to have, so that tables and figures can say which ones are missing. The
-// point is a run without a seed or a result. Call it for each point before any run is added.
-func (t *SweepTotals) Plan(point measure.SweepRun, runs int) { t.cellOf(&point).Planned = runs }
-
 // HasPlan reports whether the planned runs are known. Without them, a lock or a value that never ran leaves no trace.
-func (t *SweepTotals) HasPlan() bool { return t.some(func(c *sweepCell) bool { return c.Planned > 0 }) }
+func (t *Totals) HasPlan() bool { return t.Some(func(c *Cell) bool { return c.Planned > 0 }) }
 
 // Runs counts the runs that were made and those that should have been, on real servers too.
-func (t *SweepTotals) Runs() (made, expected int) {
-	for _, c := range t.cells {
+func (t *Totals) Runs() (made, expected int) {
+	for _, c := range t.Cells {
 		made, expected = made+c.Runs, expected+c.expected()
 	}
 	return made, expected
 }
 
 // expected is how many runs the cell has in a complete sweep, as far as that is known.
-func (c *sweepCell) expected() int { return max(c.Runs, c.Planned, c.implied) }
+func (c *Cell) expected() int { return max(c.Runs, c.Planned, c.implied) }
 
-func (c *sweepCell) ran() bool { return c.Runs > 0 }
+// Ran reports whether any run of the cell was made.
+func (c *Cell) Ran() bool { return c.Runs > 0 }
 
 // implyPlan finds the gaps of a sweep that was saved without its plan. Every sweep runs all its locks with all its
 // values and seeds, and once on a real server if its lock was fitted to one.
-func (t *SweepTotals) implyPlan() {
+func (t *Totals) implyPlan() {
 	type place struct {
 		lock, besides, value string
 		real                 bool
 	}
-	cells, numbers, onServer := map[place]*sweepCell{}, map[string]int64{}, map[string]bool{}
-	for _, c := range t.cells {
+	cells, numbers, onServer := map[place]*Cell{}, map[string]int64{}, map[string]bool{}
+	for _, c := range t.Cells {
 		cells[place{c.Lock, c.Besides, c.Value, c.Real}], numbers[c.Value] = c, c.Number
 		onServer[c.Lock] = onServer[c.Lock] || c.Real || c.RoundTrip > 0
 	}
-	locks, seeds, first := t.locks(), t.fullRuns(), t.cells[0]
-	besides := t.distinct(func(c *sweepCell) string { return c.Besides })
-	values := t.distinct(func(c *sweepCell) string { return c.Value })
+	locks, seeds, first := t.Locks(), t.FullRuns(), t.Cells[0]
+	besides := t.Distinct(func(c *Cell) string { return c.Besides })
+	values := t.Distinct(func(c *Cell) string { return c.Value })
 	if len(locks)*len(besides)*len(values) > 2*mostSweepCells { // runs are made in order, so no command saved this
 		return
 	}
 	imply := func(p place, runs int) {
 		c := cells[p]
 		if c == nil {
-			c = &sweepCell{
+			c = &Cell{
 				Scenario: first.Scenario, Quantity: first.Quantity, Find: first.Find, Lock: p.lock, Besides: p.besides,
 				Value: p.value, Number: numbers[p.value], Real: p.real,
 			}
-			t.cells = append(t.cells, c)
+			t.Cells = append(t.Cells, c)
 		}
 		c.implied = runs
 	}
@@ -74,13 +73,13 @@ func (t *SweepTotals) implyPlan() {
 // shortfall is one way in which a run can fail to count.
 type shortfall struct {
 	one, several string // after a number of runs
-	runs         func(*sweepCell) int
+	runs         func(*Cell) int
 }
 
 var shortfalls = []shortfall{
-	{"was not made", "were not made", func(c *sweepCell) int { return c.expected() - c.Runs }},
-	{"failed", "failed", func(c *sweepCell) int { return c.Runs - c.Measured }},
-	{"has no verdict, since the checker gave up", "have no verdict, since the checker gave up", (*sweepCell).gaveUp},
+	{"was not made", "were not made", func(c *Cell) int { return c.expected() - c.Runs }},
+	{"failed", "failed", func(c *Cell) int { return c.Runs - c.Measured }},
+	{"has no verdict, since the checker gave up", "have no verdict, since the checker gave up", (*Cell).gaveUp},
 }
 
 // gap is the runs of one lock, simulated or on a real server, that have one shortfall.
@@ -89,14 +88,14 @@ type gap struct {
 	real   bool
 	runs   int
 	all    bool // the lock has no other runs
-	points []*sweepCell
+	points []*Cell
 }
 
-func (t *SweepTotals) gaps(s shortfall) (gaps []gap) {
+func (t *Totals) gaps(s shortfall) (gaps []gap) {
 	for _, real := range []bool{false, true} {
-		for _, lock := range t.locks() {
+		for _, lock := range t.Locks() {
 			g := gap{lock: lock, real: real, all: true}
-			for _, c := range t.cells {
+			for _, c := range t.Cells {
 				if c.Lock != lock || c.Real != real {
 					continue
 				}
@@ -120,22 +119,27 @@ const (
 
 // Incomplete says which runs of the sweep were not made, failed, have no verdict or were too short for a
 // measure, and what they did not test; "" if there is nothing to say.
-func (t *SweepTotals) Incomplete() string {
+func (t *Totals) Incomplete() string {
 	t = cmp.Or(t.whole, t)
-	return sentences(t.missingRuns(), t.missedFaults(), t.shareWarnings(), t.apart().starvation(waitCheck),
-		t.apart().shortWindows(windowChecks...), t.caveats(violatedKind), t.leniencyWarning())
+	return wording.Sentences(t.missingRuns(), t.missedFaults(), t.shareWarnings(), t.apart().starvation(waitCheck),
+		t.apart().shortWindows(windowChecks...), t.caveats(Violated), t.leniencyWarning())
 }
 
-// sentences joins those that are not empty.
-func sentences(all ...string) string {
-	return strings.Join(slices.DeleteFunc(all, func(s string) bool { return s == "" }), " ")
+// Warnings says what the figure of a metric lacks or cannot vouch for; "" if there is nothing to say.
+func (t *Totals) Warnings(k *Metric) string {
+	ofShares := ""
+	if k.Name == Violated {
+		ofShares = t.shareWarnings()
+	}
+	return wording.Sentences(t.missingRuns(), t.missedFaults(), ofShares, t.starvation(checkOf(k.Name)),
+		t.shortWindows(checkOf(k.Name)), t.caveats(k.Name), t.leniencyWarning(), t.packetLossWarning())
 }
 
 // missedFaults names the points at which no run had the varied fault, and whose values therefore say nothing of it.
-func (t *SweepTotals) missedFaults() string {
+func (t *Totals) missedFaults() string {
 	t = cmp.Or(t.whole, t)
-	missed := t.only(func(c *sweepCell) bool { return c.MissedFault == c.Measured })
-	gaps := missed.gaps(shortfall{runs: func(c *sweepCell) int { return c.Measured }})
+	missed := t.Only(func(c *Cell) bool { return c.MissedFault == c.Measured })
+	gaps := missed.gaps(shortfall{runs: func(c *Cell) int { return c.Measured }})
 	if len(gaps) == 0 {
 		return ""
 	}
@@ -144,30 +148,30 @@ func (t *SweepTotals) missedFaults() string {
 }
 
 // checks reports whether some run of the cell looked for one of the things that the sweep counts.
-func (c *sweepCell) checks(find string) bool { return c.Unchecked[find] < c.Measured }
+func (c *Cell) checks(find string) bool { return c.Unchecked[find] < c.Measured }
 
 // uncheckedFinds names the locks for which a count of 0 would be no pass, and the runs that a share leaves out.
-func (t *SweepTotals) uncheckedFinds() string {
-	measured := t.only(func(c *sweepCell) bool { return !c.Real && c.Measured > 0 })
-	if len(measured.cells) == 0 {
+func (t *Totals) uncheckedFinds() string {
+	measured := t.Only(func(c *Cell) bool { return !c.Real && c.Measured > 0 })
+	if len(measured.Cells) == 0 {
 		return ""
 	}
 	var all []string
-	for _, find := range measured.cells[0].finds() {
-		unchecked := measured.only(func(c *sweepCell) bool { return !c.checks(find) })
-		if locks := unchecked.distinct(func(c *sweepCell) string { return t.label(c.Lock, c.Lock) }); len(locks) > 0 {
-			all = append(all, fmt.Sprintf("The runs of %s were not checked for %s.", quantity.List(locks), findWords(find)))
+	for _, find := range measured.Cells[0].Finds() {
+		unchecked := measured.Only(func(c *Cell) bool { return !c.checks(find) })
+		if locks := unchecked.Distinct(func(c *Cell) string { return t.Label(c.Lock, c.Lock) }); len(locks) > 0 {
+			all = append(all, fmt.Sprintf("The runs of %s were not checked for %s.", quantity.List(locks), wording.Find(find)))
 		}
-		partly := measured.only(func(c *sweepCell) bool { return c.checks(find) })
-		if gaps := partly.gaps(shortfall{runs: func(c *sweepCell) int { return c.Unchecked[find] }}); len(gaps) > 0 {
+		partly := measured.Only(func(c *Cell) bool { return c.checks(find) })
+		if gaps := partly.gaps(shortfall{runs: func(c *Cell) int { return c.Unchecked[find] }}); len(gaps) > 0 {
 			all = append(all, fmt.Sprintf("Some runs were not checked for %s, and are left out of its share (%s).",
-				findWords(find), listGaps(gaps, t.gapText)))
+				wording.Find(find), listGaps(gaps, t.gapText)))
 		}
 	}
-	return visible.Line(sentences(all...))
+	return visible.Line(wording.Sentences(all...))
 }
 
-func (t *SweepTotals) missingRuns() string {
+func (t *Totals) missingRuns() string {
 	t = cmp.Or(t.whole, t)
 	_, expected := t.Runs()
 	var all []string
@@ -191,7 +195,7 @@ func (t *SweepTotals) missingRuns() string {
 	if made, _ := t.Runs(); made < expected && !t.HasPlan() {
 		all = append(all, "More may have been planned.")
 	}
-	return visible.Line("Incomplete sweep: " + sentences(all...))
+	return visible.Line("Incomplete sweep: " + wording.Sentences(all...))
 }
 
 func listGaps(gaps []gap, text func(gap) string) string {
@@ -205,33 +209,33 @@ func listGaps(gaps []gap, text func(gap) string) string {
 	return strings.Join(places, "; ")
 }
 
-func (t *SweepTotals) gapText(g gap) string {
+func (t *Totals) gapText(g gap) string {
 	if g.all {
 		return "all of " + t.lockText(g)
 	}
 	return fmt.Sprintf("%d of %s", g.runs, t.placeText(g))
 }
 
-func (t *SweepTotals) lockText(g gap) string {
+func (t *Totals) lockText(g gap) string {
 	if g.real {
-		return t.label(g.lock, g.lock) + " on the real server"
+		return t.Label(g.lock, g.lock) + " on the real server"
 	}
-	return t.label(g.lock, g.lock)
+	return t.Label(g.lock, g.lock)
 }
 
 // placeText names the lock and the points of a gap.
-func (t *SweepTotals) placeText(g gap) string {
-	return t.placeTextWith(g, (*sweepCell).groupWords)
+func (t *Totals) placeText(g gap) string {
+	return t.placeTextWith(g, (*Cell).GroupWords)
 }
 
 // placeTextWith is placeText with a suffix for each value.
-func (t *SweepTotals) placeTextWith(g gap, suffix func(*sweepCell) string) string {
+func (t *Totals) placeTextWith(g gap, suffix func(*Cell) string) string {
 	lock := t.lockText(g)
 	var values []string
 	for _, c := range g.points {
-		value := c.valueLabel()
+		value := c.ValueLabel()
 		if c.Besides != "" {
-			value += " with " + t.besidesWords(c.Besides)
+			value += " with " + t.BesidesWords(c.Besides)
 		}
 		values = append(values, value+suffix(c))
 	}
@@ -239,5 +243,31 @@ func (t *SweepTotals) placeTextWith(g gap, suffix func(*sweepCell) string) strin
 	if len(values) > mostNamedPoints {
 		return fmt.Sprintf("%s at %d points", lock, len(values))
 	}
-	return fmt.Sprintf("%s at %s = %s", lock, t.quantityLabel(g.points[0].Quantity), quantity.List(values))
+	return fmt.Sprintf("%s at %s = %s", lock, t.QuantityLabel(g.points[0].Quantity), quantity.List(values))
+}
+
+// shareWarnings says which runs a share leaves out or cannot vouch for, beyond those of missingRuns.
+func (t *Totals) shareWarnings() string {
+	return wording.Sentences(t.uncheckedFinds(), t.unexercisedFinds())
+}
+
+// unexercisedFinds names the points at which a share of zero is no pass, since no run exercised the property.
+func (t *Totals) unexercisedFinds() string {
+	if len(t.Cells) == 0 {
+		return ""
+	}
+	var all []string
+	for _, find := range t.Cells[0].Finds() {
+		idle := t.Only(func(c *Cell) bool { return c.Unexercised[find] == c.decided(find) })
+		gaps := idle.gaps(shortfall{runs: func(c *Cell) int { return c.Unexercised[find] }})
+		property := checker.Property(find)
+		if !property.Known() && !measure.IsResult(property) {
+			property = checker.MutualExclusion
+		}
+		text := fmt.Sprintf("No run exercised %s: %s.", property, listGaps(gaps, t.placeText))
+		if len(gaps) > 0 && !slices.Contains(all, text) {
+			all = append(all, text)
+		}
+	}
+	return visible.Line(wording.Sentences(all...))
 }

@@ -1,4 +1,4 @@
-package chart
+package wording
 
 import (
 	"cmp"
@@ -15,9 +15,9 @@ import (
 	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 
-// faultSentence words a fault of a scenario for a reader who does not know the syntax: "crash c1 on c1 after SETNX"
+// FaultSentence words a fault of a scenario for a reader who does not know the syntax: "crash c1 on c1 after SETNX"
 // becomes "c1 crashes right after its first SETNX". A text that is no fault stays as it is.
-func faultSentence(text string, lease time.Duration) string {
+func FaultSentence(text string, lease time.Duration) string {
 	templates, err := faults.ParseTemplates(text, lease)
 	if err != nil || len(templates) != 1 {
 		return text
@@ -56,7 +56,7 @@ var secondsText = regexp.MustCompile(`\b\d+\.\d+ s\b`)
 func effectWords(who, what string) string {
 	what = secondsText.ReplaceAllStringFunc(what, func(text string) string {
 		seconds, _ := strconv.ParseFloat(strings.TrimSuffix(text, " s"), 64)
-		return strings.ReplaceAll(timeWords(seconds), " ", tie)
+		return strings.ReplaceAll(Time(seconds), " ", tie)
 	})
 	first, rest, _ := strings.Cut(what, " ")
 	switch who = machineWords(who); {
@@ -74,8 +74,8 @@ func effectWords(who, what string) string {
 	return "on " + who + ", " + what
 }
 
-// faultLabel words an injected fault briefly, to stand above a plot.
-func faultLabel(e *history.Event) string {
+// FaultLabel words an injected fault briefly, to stand above a plot.
+func FaultLabel(e *history.Event) string {
 	if chronicle.ReadFault(e.Command).Kind == 0 { // a history from elsewhere can have any text
 		return e.Command
 	}
@@ -114,7 +114,7 @@ func rangeOf(low, high string) string {
 }
 
 func span(from, to time.Duration) string {
-	return spanWords(timeWords(from.Seconds()), timeWords(to.Seconds()))
+	return Span(Time(from.Seconds()), Time(to.Seconds()))
 }
 
 // triggerWords says when a fault is injected, with numbers from those of low to those of high.
@@ -154,7 +154,7 @@ func offsetWords(low, high time.Duration) string {
 	case low >= 0:
 		return span(low, high) + " after"
 	}
-	return "from " + timeWords(-low.Seconds()) + " before to " + timeWords(high.Seconds()) + " after"
+	return "from " + Time(-low.Seconds()) + " before to " + Time(high.Seconds()) + " after"
 }
 
 var callWords = strings.NewReplacer("outer-release", "final release", "inner-release", "nested release")
@@ -203,7 +203,7 @@ func variedFaultWords(text string) string {
 		lines := strings.Replace(fault, "?", values[0], 1) + "\n" + strings.Replace(fault, "?", values[1], 1)
 		both, err := faults.ParseTemplates(lines, time.Second)
 		if err == nil && len(both) == 2 && strings.Contains(fault, "?") {
-			return differenceWords(both[0].High(), both[1].High(), variedOdds.MatchString(fault))
+			return differenceWords(both[0].High(), both[1].High(), VariedOdds.MatchString(fault))
 		}
 	}
 	return text

@@ -1,4 +1,4 @@
-package chart
+package sweep
 
 import (
 	"cmp"
@@ -12,10 +12,10 @@ import (
 
 // Select returns the totals of some locks, in the order in which they are named. A name is written as for --impl:
 // "zk/polling" selects that lock with whatever options, and "zk/polling:interval=5ms" only with that one.
-func (t *SweepTotals) Select(names []string) (*SweepTotals, error) {
-	selected := t.only(func(*sweepCell) bool { return false })
+func (t *Totals) Select(names []string) (*Totals, error) {
+	selected := t.Only(func(*Cell) bool { return false })
 	selected.whole = nil // its figures say nothing of the other locks
-	locks := t.locks()
+	locks := t.Locks()
 	for _, name := range names {
 		name = strings.TrimSpace(name)
 		matching := slices.DeleteFunc(slices.Clone(locks), func(lock string) bool { return !namesLock(name, lock) })
@@ -28,8 +28,8 @@ func (t *SweepTotals) Select(names []string) (*SweepTotals, error) {
 				cmp.Or(near.Meant(name, known), "it has "+quantity.List(known)))
 		}
 		for _, lock := range matching {
-			if !slices.Contains(selected.locks(), lock) {
-				selected.cells = append(selected.cells, t.only(func(c *sweepCell) bool { return c.Lock == lock }).cells...)
+			if !slices.Contains(selected.Locks(), lock) {
+				selected.Cells = append(selected.Cells, t.Only(func(c *Cell) bool { return c.Lock == lock }).Cells...)
 			}
 		}
 	}

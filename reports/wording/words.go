@@ -1,7 +1,9 @@
-package chart
+package wording
 
 import (
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -35,8 +37,8 @@ var resultNotes = map[checker.Property]string{
 	measure.TokenRefused: "A token is refused if the store rejects a write of the rightful holder. ",
 }
 
-// findWords completes "runs with ..." for one thing that a sweep counts: a bug pattern, a property, or any violation.
-func findWords(find string) string {
+// Find completes "runs with ..." for one thing that a sweep counts: a bug pattern, a property, or any violation.
+func Find(find string) string {
 	if m, known := mechanism.Named(find); known {
 		return "bug " + m.Ref
 	} else if words, known := violationWords[checker.Property(find)]; known {
@@ -47,11 +49,11 @@ func findWords(find string) string {
 	return "a violation"
 }
 
-// countedRuns completes "runs ..." for all that a sweep counts, with the names that --find takes.
-func countedRuns(finds string) string {
+// CountedRuns completes "runs ..." for all that a sweep counts, with the names that --find takes.
+func CountedRuns(finds string) string {
 	var all []string
 	for find := range strings.SplitSeq(finds, ",") {
-		words := findWords(find)
+		words := Find(find)
 		if m, known := mechanism.Named(find); known {
 			words += " (" + m.Name + ")"
 		} else if !strings.HasSuffix(words, find) {
@@ -62,8 +64,8 @@ func countedRuns(finds string) string {
 	return "with " + quantity.Choice(all)
 }
 
-// findNote defines what a sweep counts, for a caption.
-func findNote(finds []string) (note string) {
+// FindNote defines what a sweep counts, for a caption.
+func FindNote(finds []string) (note string) {
 	for _, find := range finds {
 		if m, known := mechanism.Named(find); known {
 			note += fmt.Sprintf("In bug %s, %s. ", m.Ref, m.About)
@@ -76,32 +78,32 @@ func findNote(finds []string) (note string) {
 	return note
 }
 
-// timeWords is durationLabel for any time.
-func timeWords(seconds float64) string {
+// Time is Duration for any time.
+func Time(seconds float64) string {
 	switch {
 	case seconds < 0:
-		return "-" + durationLabel(-seconds)
+		return "-" + Duration(-seconds)
 	case seconds == 0:
 		return "0 s"
 	}
-	return durationLabel(seconds)
+	return Duration(seconds)
 }
 
-// valueWords turns "2ms" into "2 ms", and "4ms..20ms" into "4 to 20 ms". What is no time stays as it is.
-func valueWords(text string) string {
+// Value turns "2ms" into "2 ms", and "4ms..20ms" into "4 to 20 ms". What is no time stays as it is.
+func Value(text string) string {
 	var ends []string
 	for end := range strings.SplitSeq(text, "..") {
 		d, err := time.ParseDuration(end)
 		if err != nil || end == "0" {
 			return text
 		}
-		ends = append(ends, timeWords(d.Seconds()))
+		ends = append(ends, Time(d.Seconds()))
 	}
-	return spanWords(ends[0], ends[len(ends)-1])
+	return Span(ends[0], ends[len(ends)-1])
 }
 
-// spanWords joins two amounts, and names a common unit once.
-func spanWords(low, high string) string {
+// Span joins two amounts, and names a common unit once.
+func Span(low, high string) string {
 	if low == high {
 		return low
 	}
@@ -111,10 +113,54 @@ func spanWords(low, high string) string {
 	return low + " to " + high
 }
 
-// countsWords is "3 runs", or "2 to 3 runs".
-func countsWords(least, most int, noun string) string {
+// Counts is "3 runs", or "2 to 3 runs".
+func Counts(least, most int, noun string) string {
 	if least == most {
 		return quantity.Plural(most, noun)
 	}
 	return fmt.Sprintf("%d to %s", least, quantity.Plural(most, noun))
+}
+
+// VariedValue is a varied value as an axis shows it.
+func VariedValue(text string) string {
+	if d, err := time.ParseDuration(text); err == nil && d == 0 {
+		return "0"
+	}
+	return Value(text)
+}
+
+// Quantity names a varied quantity.
+func Quantity(quantity string) string {
+	usual, known := map[string]string{
+		"latency": "one-way latency", "work": "work per critical section", "think": "think time",
+		"readers": "share of readers",
+	}[quantity]
+	if !known {
+		return variedFaultWords(quantity)
+	}
+	return usual
+}
+
+// Loss names the quantity "loss" for runs that drop packets. Any other name stays as it is.
+func Loss(quantity string) string {
+	if quantity == "loss" {
+		return "packet loss"
+	}
+	return quantity
+}
+
+// Sentences joins those that are not empty.
+func Sentences(all ...string) string {
+	return strings.Join(slices.DeleteFunc(all, func(s string) bool { return s == "" }), " ")
+}
+
+// VariedOdds matches the probability of a fault, if that is what is varied.
+var VariedOdds = regexp.MustCompile(`^(?i:maybe) (\S*\?\S*) `)
+
+// FullValue adds to a value what the varied quantity says of it: the unit, or the rest of a probability.
+func FullValue(varied, value string) string {
+	if odds := VariedOdds.FindStringSubmatch(varied); odds != nil {
+		return strings.Replace(odds[1], "?", value, 1)
+	}
+	return quantity.WithImpliedUnit(value, varied)
 }

@@ -1,4 +1,4 @@
-package chart
+package sweep
 
 import (
 	"encoding/json"
@@ -9,30 +9,27 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/internal/base/textfile"
+	"github.com/picklock-dev/picklock/reports/stats"
 )
 
 // sweepFormat is the version of what Save writes.
 const sweepFormat = 2
 
-// mostSweepCells bounds a file that ReadSweep takes, since drawing it is quadratic in them.
+// mostSweepCells bounds a file that Read takes, since drawing it is quadratic in them.
 const mostSweepCells = 10_000
 
-type savedSweep struct {
-	Format int          `json:"sweep_format"`
-	Cells  []*sweepCell `json:"cells"`
-}
-
-// Save writes the totals for ReadSweep.
-func (t *SweepTotals) Save(w io.Writer) error {
-	for _, c := range t.cells {
-		c.cacheFactors()
+// Save writes the totals for Read.
+func (t *Totals) Save(w io.Writer) error {
+	saved := storedSweep{Format: sweepFormat}
+	for _, c := range t.Cells {
+		saved.Cells = append(saved.Cells, storeCell(c))
 	}
-	return json.NewEncoder(w).Encode(savedSweep{sweepFormat, t.cells})
+	return json.NewEncoder(w).Encode(saved)
 }
 
-// ReadSweep reads what Save has written, so that its figures can be drawn again.
-func ReadSweep(text []byte) (*SweepTotals, error) {
-	var saved savedSweep
+// Read reads what Save has written, so that its figures can be drawn again.
+func Read(text []byte) (*Totals, error) {
+	var saved storedSweep
 	err := textfile.DecodeJSON(string(text), &saved)
 	switch {
 	case saved.Format > sweepFormat:
@@ -44,16 +41,19 @@ func ReadSweep(text []byte) (*SweepTotals, error) {
 	case len(saved.Cells) > mostSweepCells:
 		return nil, fmt.Errorf("it has %d points, and at most %d can be drawn again", len(saved.Cells), mostSweepCells)
 	}
-	if i := slices.IndexFunc(saved.Cells, func(c *sweepCell) bool { return !c.plausible() }); i >= 0 {
+	t := &Totals{}
+	for _, stored := range saved.Cells {
+		t.Cells = append(t.Cells, stored.cell())
+	}
+	if i := slices.IndexFunc(t.Cells, func(c *Cell) bool { return !c.plausible() }); i >= 0 {
 		return nil, fmt.Errorf("it is damaged (cell %d is impossible); run the sweep again", i+1)
 	}
 	if saved.Format == 1 {
-		err = upgradeFormat1(text, saved.Cells)
+		err = upgradeFormat1(text, t.Cells)
 		if err != nil {
 			return nil, fmt.Errorf("it is damaged (%w); run the sweep again", err)
 		}
 	}
-	t := &SweepTotals{cells: saved.Cells}
 	if !t.HasPlan() {
 		t.implyPlan()
 	}
@@ -61,7 +61,7 @@ func ReadSweep(text []byte) (*SweepTotals, error) {
 }
 
 // plausible refuses numbers that no sweep gives and no axis can show.
-func (c *sweepCell) plausible() bool {
+func (c *Cell) plausible() bool {
 	if c == nil || c.Measured < 0 || c.Runs < c.Measured || c.Unknown < 0 || c.Unknown > c.Measured {
 		return false
 	}
@@ -74,7 +74,7 @@ func (c *sweepCell) plausible() bool {
 	if w := c.Window; w != nil && (w.Rounds < 0 || w.Queued < 0 || w.Waited < 0) {
 		return false
 	}
-	if !c.WaitFactors.plausible() || !c.HandoffFactors.plausible() {
+	if !plausibleFactors(c.WaitFactors) || !plausibleFactors(c.HandoffFactors) {
 		return false
 	}
 	for _, counts := range []map[string]int{{"": c.Found}, c.FoundBy, c.Unchecked, c.Undecided, c.Unexercised} {
@@ -95,54 +95,11 @@ func (c *sweepCell) plausible() bool {
 	return c.plausibleGroups()
 }
 
-func (f factors) plausible() bool {
+func plausibleFactors(f stats.Factors) bool {
 	for _, factor := range f { // order-free: all must hold
 		if factor != 0 && factor < 1 {
 			return false
 		}
 	}
 	return true
-}
-
-type savedHistogram struct {
-	Rounded bool       `json:"rounded,omitzero"`
-	Counts  [][2]int64 `json:"counts,omitempty"` // of a value and how often it occurs
-}
-
-// MarshalJSON implements json.Marshaler.
-func (h *histogram) MarshalJSON() ([]byte, error) {
-	saved := savedHistogram{Rounded: h.rounded}
-	for value, times := range h.Counts {
-		saved.Counts = append(saved.Counts, [2]int64{value, int64(times)})
-	}
-	return json.Marshal(saved)
-}
-
-// UnmarshalJSON implements json.Unmarshaler.
-func (h *histogram) UnmarshalJSON(text []byte) error {
-	var saved savedHistogram
-	if err := json.Unmarshal(text, &saved); err != nil {
-		return err
-	}
-	*h = histogram{rounded: saved.Rounded}
-	for _, count := range saved.Counts {
-		if count[0] < 0 || count[1] < 1 || count[1] > math.MaxInt/1000-int64(h.n)-1 {
-			return fmt.Errorf("impossible count %v", count)
-		}
-		h.add(count[0], int(count[1]))
-	}
-	return nil
-}
-
-// MarshalJSON implements json.Marshaler.
-func (r *seedRange) MarshalJSON() ([]byte, error) { return json.Marshal([2]uint64{r.first, r.last}) }
-
-// UnmarshalJSON implements json.Unmarshaler.
-func (r *seedRange) UnmarshalJSON(text []byte) error {
-	var ends [2]uint64
-	if err := json.Unmarshal(text, &ends); err != nil {
-		return err
-	}
-	r.first, r.last = min(ends[0], ends[1]), max(ends[0], ends[1])
-	return nil
 }
