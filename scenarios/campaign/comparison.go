@@ -93,14 +93,14 @@ func (c *Comparison) Observe(ctx context.Context, next func() (trial.Trial, bool
 		pending[begun] = t.Then
 		return observedTask(begun, t), true
 	}, func(a answer) error {
-		if a.Observation == nil {
-			outcome, err := a.Outcome.receive()
-			if err != nil {
-				return err
-			}
-			a.Observation = &trial.Result{Failure: outcome.Err.Error()}
+		seen, err := a.Reply.Observation, a.Reply.err()
+		if a.Reply.Refused != "" {
+			return err
 		}
-		pending[a.Place](a.Observation)
+		if err != nil {
+			seen = &trial.Result{Failure: err.Error()}
+		}
+		pending[a.Place](seen)
 		delete(pending, a.Place)
 		return nil
 	})

@@ -5,7 +5,6 @@ import (
 
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/scenarios"
-	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/table/trial"
 )
 
@@ -21,27 +20,21 @@ func observedTask(place int, t trial.Trial) task {
 	for _, template := range s.Faults {
 		o.Faults = append(o.Faults, template.String())
 	}
-	s.Faults, t.Setup.Scenario, t.Setup.Unchecked = nil, nil, true
+	s.Faults, t.Setup.Scenario = nil, nil
 	return task{
-		Place: place, Implementation: t.Setup.Implementation, Scenario: string(s.YAML()), Run: &t.Setup, Observed: o,
+		Place: place, Implementation: t.Setup.Implementation, Scenario: string(s.YAML()), Record: &t.Setup, Observed: o,
 	}
 }
 
-// completeRun gives the run of a task its scenario if that has travelled apart, and checks it.
-func (p performer) completeRun(t task) error {
-	if t.Observed != nil {
-		shared, err := p.parse(t.Scenario)
-		if err != nil {
-			return err
-		}
-		s := *shared
-		s.Faults, err = faults.ParseTemplates(strings.Join(t.Observed.Faults, "\n"), s.Lease)
-		if err != nil {
-			return err
-		}
-		t.Run.Scenario = &s
+// observedScenario puts the scenario of a trial together again.
+func (p performer) observedScenario(t task) (*scenarios.Scenario, error) {
+	shared, err := p.parse(t.Scenario)
+	if err != nil {
+		return nil, err
 	}
-	return runner.Check(*t.Run)
+	s := *shared
+	s.Faults, err = faults.ParseTemplates(strings.Join(t.Observed.Faults, "\n"), s.Lease)
+	return &s, err
 }
 
 func (p performer) parse(text string) (s *scenarios.Scenario, err error) {
@@ -53,13 +46,4 @@ func (p performer) parse(text string) (s *scenarios.Scenario, err error) {
 		p.scenarios[text], err = scenarios.Parse(scenarios.ScenarioFile, []byte(text))
 	}
 	return p.scenarios[text], err
-}
-
-// observe makes an unchecked run. The result is nil if the outcome has an error.
-func (p performer) observe(setup runner.Setup, stage int) (*runner.Outcome, *trial.Result) {
-	outcome := p.attempt(setup)
-	if outcome.Err != nil {
-		return outcome, nil
-	}
-	return outcome, trial.Read(&setup, outcome, stage)
 }

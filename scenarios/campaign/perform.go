@@ -40,22 +40,8 @@ func newPerformer() performer {
 // perform runs the task.
 func (p performer) perform(locks *runner.Locks, t task) answer {
 	a := answer{block: block{Row: t.Row, Place: t.Place}}
-	if t.Run != nil {
-		t.Run.Locks = locks
-		if err := p.completeRun(t); err != nil {
-			a.Outcome = &sentOutcome{Refused: err.Error()}
-			return a
-		}
-		var outcome *runner.Outcome
-		if t.Observed != nil {
-			outcome, a.Observation = p.observe(*t.Run, t.Observed.Stage)
-		} else {
-			outcome = p.attempt(*t.Run)
-		}
-		a.Halt = halts(*t.Run, outcome)
-		if a.Observation == nil {
-			a.Outcome = send(outcome)
-		}
+	if t.isSingle() {
+		a.Reply, a.Halt = p.performSingle(locks, t)
 		return a
 	}
 	s, err := p.parse(t.Scenario)
@@ -181,8 +167,20 @@ func (p performer) isNew(setup runner.Setup, one *Tally) (isNew bool) {
 	return isNew
 }
 
-// attempt runs a seed once. A panic is an answer as well: it must not cost the other seeds.
-func (p performer) attempt(setup runner.Setup) (outcome *runner.Outcome) {
+// attempt runs a seed once.
+func (p performer) attempt(setup runner.Setup) *runner.Outcome {
+	outcome, err := guarded(p, setup, runner.Run, setup)
+	if err != nil {
+		return &runner.Outcome{Err: err}
+	}
+	return outcome
+}
+
+// guarded announces the seed of a setup and performs an operation. A panic is an answer as well: it must not cost the
+// other seeds.
+func guarded[Request, Result any](
+	p performer, setup runner.Setup, operation func(*testing.T, Request) (Result, error), request Request,
+) (_ Result, err error) {
 	if p.afterRun != nil && setup.BreakAt == nil { // under a debugger no parent reads this
 		fmt.Fprintf(os.Stderr, "\n%s%d\n", seedMark, setup.Seed)
 		defer p.afterRun()
@@ -191,14 +189,10 @@ func (p performer) attempt(setup runner.Setup) (outcome *runner.Outcome) {
 	}
 	defer func() {
 		if value := recover(); value != nil {
-			outcome = &runner.Outcome{Err: fmt.Errorf("panic: %v", value)}
+			err = fmt.Errorf("panic: %v", value)
 		}
 	}()
-	outcome, err := runner.Run(new(testing.T), setup)
-	if err != nil {
-		return &runner.Outcome{Err: err}
-	}
-	return outcome
+	return operation(new(testing.T), request)
 }
 
 // halts reports whether a user-supplied lock has hung the simulation. Its goroutines cannot be ended, so this process

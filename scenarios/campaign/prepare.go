@@ -57,8 +57,8 @@ func (c *Campaign) enumerate(ctx context.Context, row *Row, w Workers) (err erro
 		entry, _ := c.Locks.Lookup(row.Implementation) // rows has checked it
 		row.Scenario = plan.WithSurvey(row.Scenario, entry.Guarantees, known)
 	} else {
-		row.Scenario = runner.EnumerateBy(row.Setup(1), func(s *survey.Surveyor, setup runner.Setup) {
-			if err = c.survey(ctx, s, setup, w); ctx.Err() != nil {
+		row.Scenario = runner.EnumerateBy(row.Setup(1), func(s *survey.Surveyor, base runner.SurveyRequest) {
+			if err = c.survey(ctx, s, base, w); ctx.Err() != nil {
 				err = nil
 			}
 		})
@@ -71,9 +71,9 @@ func (c *Campaign) enumerate(ctx context.Context, row *Row, w Workers) (err erro
 }
 
 // survey has the workers answer a surveyor. Each needs the footprint for its runs, so all start with that.
-func (c *Campaign) survey(ctx context.Context, s *survey.Surveyor, setup runner.Setup, w Workers) error {
+func (c *Campaign) survey(ctx context.Context, s *survey.Surveyor, base runner.SurveyRequest, w Workers) error {
 	var asked []survey.Request
-	now := Preparation{Implementation: setup.Implementation}
+	now := Preparation{Implementation: base.Implementation}
 	w.ticks = c.ticks(func() {
 		if c.Progress != nil {
 			c.Progress(Progress{Preparing: new(now)})
@@ -87,16 +87,13 @@ func (c *Campaign) survey(ctx context.Context, s *survey.Surveyor, setup runner.
 		if !some {
 			return task{}, false
 		}
-		run := setup
-		run.SurveyRequest, asked = &q, append(asked, q)
-		return task{Place: len(asked) - 1, Implementation: setup.Implementation, Run: &run}, true
+		request := base
+		request.Part = q
+		asked = append(asked, q)
+		return task{Place: len(asked) - 1, Implementation: base.Implementation, Survey: &request}, true
 	}, func(a answer) error {
 		q := asked[a.Place]
-		if outcome, err := a.Outcome.receive(); err != nil {
-			s.Take(q, survey.Reply{}, err)
-		} else {
-			s.Take(q, outcome.SurveyReply, outcome.Err)
-		}
+		s.Take(q, a.Reply.Surveyed, a.Reply.err())
 		if now.HasKeys = true; q.Stage != survey.Footprint {
 			now.Runs++
 		}

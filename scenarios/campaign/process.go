@@ -10,8 +10,6 @@ import (
 	"slices"
 	"sync/atomic"
 	"time"
-
-	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
 // workerProcess is a process that performs one task after the other, and then another one in its place if it dies.
@@ -58,7 +56,7 @@ var errNoWorker = errors.New("a worker process cannot be started")
 
 // block has the process run a block of seeds. After a crash that is a defect of its seed, a new process goes on.
 func (p *workerProcess) block(ctx context.Context, t task) (answer, error) {
-	if t.Run != nil {
+	if t.isSingle() {
 		return p.single(ctx, t), nil
 	}
 	a, err := p.untilCrash(ctx, t)
@@ -72,11 +70,11 @@ func (p *workerProcess) block(ctx context.Context, t task) (answer, error) {
 	return a, err
 }
 
-// single has the process make a run by itself. Its death is the error of that run.
+// single has the process perform one operation. Its death is the error of that operation.
 func (p *workerProcess) single(ctx context.Context, t task) answer {
 	a, err := p.perform(ctx, t)
 	if err != nil {
-		a.Place, a.Outcome = t.Place, &sentOutcome{Outcome: runner.Outcome{Err: err}}
+		a.Place, a.Reply = t.Place, &reply{died: err}
 	}
 	return a
 }
@@ -140,13 +138,13 @@ func (p *workerProcess) perform(ctx context.Context, t task) (result answer, err
 		return result, err
 	}
 	crash := result.Crash
-	if result.Outcome != nil {
-		crash = result.Outcome.Crash
+	if result.Reply != nil {
+		crash = result.Reply.Crash
 	}
 	if crash != nil && crash.Loop != "" && !slices.Contains(p.loops, crash.Loop) {
 		p.loops = append(p.loops, crash.Loop)
 	}
-	if p.unconfirmed = p.unconfirmed || t.Run == nil && !result.Confirmed; result.Spent {
+	if p.unconfirmed = p.unconfirmed || !t.isSingle() && !result.Confirmed; result.Spent {
 		p.end()
 	}
 	result.Spent, result.Confirmed = false, false

@@ -18,7 +18,6 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
-	"github.com/picklock-dev/picklock/scenarios/table/trial"
 )
 
 // task is what a worker is to run: a block of seeds, one after the other.
@@ -44,9 +43,12 @@ type task struct {
 	FailOn severity.Level `json:"fail_on,omitempty"`
 	// Loops have hung earlier workers, see lockcode.ExpectLoops.
 	Loops []string `json:"loops,omitempty"`
-	// Run is a run by itself, see TestBinary. Of the fields above it has the Implementation only.
-	Run *runner.Setup `json:"run,omitempty"`
-	// Observed asks for the observation of the Run in place of its outcome. That run has a Scenario too.
+	// Each of these asks for one operation of package runner in place of a block. Such a task has no Seeds.
+	Run     *runner.Setup         `json:"run,omitempty"`
+	Record  *runner.Setup         `json:"record,omitempty"`
+	Survey  *runner.SurveyRequest `json:"survey,omitempty"`
+	Explore *runner.Exploration   `json:"explore,omitempty"`
+	// Observed asks for the observation of a Record in place of its history. That task has a Scenario too.
 	Observed *observed `json:"observed,omitempty"`
 }
 
@@ -89,10 +91,8 @@ type answer struct {
 	Result  checker.Result   `json:"result,omitempty"`  // of all that the lock guarantees, if it was measured
 	Summary *measure.Summary `json:"summary,omitempty"` // if it was measured
 	Probed  []string         `json:"probed,omitempty"`  // what only the recovery check of that run has shown
-	Outcome *sentOutcome     `json:"outcome,omitempty"` // of a Run
+	Reply   *reply           `json:"reply,omitempty"`   // to a single operation
 	Spent   bool             `json:"spent,omitempty"`   // the process ends with this answer, see mostLeft
-	// Observation is that of an observed Run.
-	Observation *trial.Result `json:"observation,omitempty"`
 	// Halt says that the lock crashed or hung the worker. The block ended there, and the lock gets no further seeds.
 	Halt bool `json:"halt,omitempty"`
 	// Crash is the reason for Halt, if another worker may go on with the next seed.

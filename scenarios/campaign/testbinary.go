@@ -11,10 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -28,8 +25,8 @@ const (
 )
 
 // Protocol is the version of what is said between a TestBinary and the process that uses it. It rises with every change
-// of Description, Setup, Outcome, task and answer, and of what they are made of.
-const Protocol = 23
+// of Description, task and answer, and of what they are made of.
+const Protocol = 24
 
 // TestPattern is what the flag -run of a test binary wants for the tests with these full names.
 func TestPattern(tests ...string) string {
@@ -128,7 +125,7 @@ func ofTest(locks *runner.Locks, implementation string) bool {
 	return err != nil || entry.Library
 }
 
-// TestBinary runs locks that this program does not have: Run sends it the setup and gets the outcome back. One process
+// TestBinary runs locks that this program does not have: it is sent each request and returns the result. One process
 // of it stays for run after run, and a new one takes the place of one that died.
 type TestBinary struct {
 	// Command makes the command that starts a process, as for Workers.
@@ -138,11 +135,11 @@ type TestBinary struct {
 
 // Add returns locks with one more, which this binary runs.
 func (b *TestBinary) Add(locks *runner.Locks, d Description) *runner.Locks {
-	return locks.WithRemote(*d.entry(), b.run)
+	return locks.WithRemote(*d.entry(), remote{b})
 }
 
 // Register is Add for the catalogue of this program.
-func (b *TestBinary) Register(d Description) { runner.RegisterRemote(*d.entry(), b.run) }
+func (b *TestBinary) Register(d Description) { runner.RegisterRemote(*d.entry(), remote{b}) }
 
 // Workers returns so many workers that share their processes with b. A campaign also prepares with all of them.
 func (b *TestBinary) Workers(number int) Workers {
@@ -166,49 +163,4 @@ func (b *TestBinary) processes() *pool {
 		b.pool = &pool{}
 	}
 	return b.pool
-}
-
-// sentOutcome is an Outcome on its way back. A timeline travels as its history, and errors as their texts.
-type sentOutcome struct {
-	Refused string // the error of Run
-	Outcome runner.Outcome
-	History history.History // of its Timeline
-	Err     string
-	Crash   *lockcode.Crash // the error, if it is one
-}
-
-// run is Run, over there.
-func (b *TestBinary) run(setup runner.Setup) (*runner.Outcome, error) {
-	p := b.processes().take(b.Command)
-	defer b.pool.put(p)
-	return p.single(context.Background(), task{Implementation: setup.Implementation, Run: &setup}).Outcome.receive()
-}
-
-// receive undoes send.
-func (back *sentOutcome) receive() (*runner.Outcome, error) {
-	if back.Refused != "" {
-		return nil, errors.New(back.Refused)
-	} else if back.Outcome.Err != nil { // its process has died
-		return &back.Outcome, nil
-	}
-	back.Outcome.Timeline = checker.NewTimeline(&back.History)
-	if back.Crash != nil {
-		back.Outcome.Err = back.Crash
-	} else if back.Err != "" {
-		back.Outcome.Err = errors.New(back.Err)
-	}
-	return &back.Outcome, nil
-}
-
-// send prepares an outcome for its way back.
-func send(outcome *runner.Outcome) *sentOutcome {
-	sent := &sentOutcome{Outcome: *outcome}
-	if outcome.Timeline != nil {
-		sent.History, sent.Outcome.Timeline = *outcome.Timeline.History, nil
-	}
-	if outcome.Err != nil {
-		sent.Crash, _ = errors.AsType[*lockcode.Crash](outcome.Err)
-		sent.Err, sent.Outcome.Err = outcome.Err.Error(), nil
-	}
-	return sent
 }

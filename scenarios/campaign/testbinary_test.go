@@ -31,7 +31,7 @@ func TestTestBinary(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		setup.Locks = setup.Locks.WithRemote(entry, binary.run)
+		setup.Locks = setup.Locks.WithRemote(entry, remote{binary})
 		defer func() { setup.Locks = nil }()
 		options := []cmp.Option{
 			cmpopts.EquateEmpty(),

@@ -18,14 +18,15 @@ const (
 // depthFirst searches a built-in lock. It runs in this process, so a run can be abandoned at a known state.
 func (x *Search) depthFirst(ctx context.Context, setup runner.Setup, r *Result, obstacle string) error {
 	e := strategy.NewExplorer()
-	if e.Properties, setup.Explorer = x.properties(), e; x.Bound != nil {
+	e.Properties = x.properties()
+	if x.Bound != nil {
 		e.Bound = *x.Bound
 	} else if obstacle != "" {
 		e.Bound = defaultBound
 	}
 	try := func(r *Result) error {
 		setup.Plan = plan(setup.Scenario, e)
-		_, err := x.try(setup, r)
+		_, err := x.explore(runner.Exploration{Setup: setup, Explorer: e}, r)
 		return err
 	}
 	for seed := uint64(1); seed <= sampleWalks && x.Progress != nil && e.Bound < 0; seed++ {

@@ -140,15 +140,29 @@ func (x *Search) report(p Progress, r *Result) {
 	}
 }
 
-// try makes one run and records its violation.
-func (x *Search) try(setup runner.Setup, r *Result) (*runner.Outcome, error) {
-	if setup.Plan.Winning() {
+// explore makes one run of the search, and records its violation.
+func (x *Search) explore(e runner.Exploration, r *Result) (*runner.Explored, error) {
+	if e.Setup.Plan.Winning() {
 		return nil, errors.New("a fault on a winning request cannot be explored; give the request's number instead")
 	}
-	outcome, err := runner.Finish(new(testing.T), setup)
+	explored, err := runner.Explore(new(testing.T), e)
 	if err != nil {
 		return nil, err
 	}
+	return explored, x.note(e.Setup, explored.Outcome, r)
+}
+
+// try makes an ordinary run, and records its violation.
+func (x *Search) try(setup runner.Setup, r *Result) error {
+	outcome, err := runner.Finish(new(testing.T), setup)
+	if err != nil {
+		return err
+	}
+	return x.note(setup, outcome, r)
+}
+
+// note adds what a run has shown to the result.
+func (x *Search) note(setup runner.Setup, outcome *runner.Outcome, r *Result) error {
 	for i, strikes := range outcome.Strikes {
 		r.Idle = slices.DeleteFunc(r.Idle, func(t faults.Template) bool {
 			return strikes > 0 && t.Low().Kind == outcome.Plan[i].Kind
@@ -164,14 +178,13 @@ func (x *Search) try(setup runner.Setup, r *Result) (*runner.Outcome, error) {
 	wanted := append(x.wanted(), runner.Wanted{Property: checker.LockCode})
 	choice, violated := outcome.Find(wanted...)
 	if !violated {
-		return outcome, nil
+		return nil
 	}
 	// The run may have been abandoned, so confirm the violation in a whole one.
-	setup.Explorer, setup.Route = nil, nil
 	setup.Plan, setup.FixedPlan, setup.Decisions = outcome.Plan, true, outcome.Decisions
 	whole, err := runner.Finish(new(testing.T), setup)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if confirmed, violated := whole.Find(wanted...); violated {
 		if r.Violations++; r.Found == nil {
@@ -180,7 +193,7 @@ func (x *Search) try(setup runner.Setup, r *Result) (*runner.Outcome, error) {
 	} else if x.lock.Library || slices.Contains(safety, choice.Property) {
 		r.Doubt = "a violation did not recur when its run was replayed"
 	}
-	return outcome, nil
+	return nil
 }
 
 func (x *Search) wanted() (all []runner.Wanted) {
@@ -208,7 +221,7 @@ func (x *Search) crossCheck(ctx context.Context, r *Result, walk func(seed uint6
 		}
 		known, err := walk(seed.Seed)
 		if err == nil {
-			_, err = x.try(seed, r)
+			err = x.try(seed, r)
 		}
 		if err != nil {
 			return fmt.Errorf("cross-check with seed %d: %w", seed.Seed, err)

@@ -127,12 +127,12 @@ func (w *widening) runLevel(ctx context.Context, level []*branch) (next []*branc
 func (w *widening) follow(plan int, route trail.Route) ([]trail.Choice, error) {
 	setup := w.setup
 	route.Properties = w.properties
-	setup.Plan, setup.Route = w.plans[plan], &route
-	outcome, err := w.try(setup, w.result)
+	setup.Plan = w.plans[plan]
+	explored, err := w.explore(runner.Exploration{Setup: setup, Route: &route}, w.result)
 	if err != nil {
 		return nil, err
 	}
-	t := outcome.Trail
+	t := explored.Trail
 	w.narrowed, w.unfinished = w.narrowed || t.Narrowed, w.unfinished || t.Unfinished
 	for i := range t.Choices {
 		t.Choices[i].State = sim.Mix(t.Choices[i].State, uint64(plan), 0)

@@ -3,7 +3,6 @@ package runner
 import (
 	"fmt"
 	"slices"
-	"testing"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -20,19 +19,17 @@ const mostIdleEvents, mostPeriodEvents = 2000, 100_000
 
 // baseRunner makes the runs that a survey asks for.
 type baseRunner struct {
-	*testCase
+	*driver
 	*plan.Enumeration
-
-	t *testing.T
 }
 
-func (c *testCase) answer(t *testing.T, q survey.Request) (reply survey.Reply, err error) {
+func (c *driver) answer(q survey.Request) (reply survey.Reply, err error) {
 	e, err := plan.NewEnumeration(c.setup.Scenario, c.entry.Guarantees)
 	if err != nil {
 		return reply, err
 	}
 	e.Survey = q.Known
-	switch s := (&baseRunner{c, e, t}); q.Stage {
+	switch s := (&baseRunner{c, e}); q.Stage {
 	case survey.Footprint:
 		noKey := c.footprint.locks.Works && !c.footprint.known()
 		reply.Footprint = survey.FootprintFacts{
@@ -95,7 +92,9 @@ func (s *baseRunner) refuseFlood(c plan.StepCase, h *history.History) error {
 	if err != nil {
 		return err
 	}
-	if flood := whole.executeUpToViolation(s.t).outcome.CutShort; flood != "" {
+	seed := driver{whole.testCase, s.t}
+	flood := seed.executeUpToViolation().outcome.CutShort
+	if flood != "" {
 		return fmt.Errorf("the case %s has a violation, and then %s", c.Name(), flood)
 	}
 	return nil
@@ -109,7 +108,7 @@ func (s *baseRunner) newRun(scenario *scenarios.Scenario, injected faults.Plan, 
 	if err != nil {
 		return nil, err
 	}
-	c := *s.testCase
+	c := s.testCase
 	c.use(scenario)
 	c.setup.Oversleep = OversleepOf(c.setup.Scenario, 1)
 	return c.dryRun(injected), nil

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
-	"testing"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/tally"
@@ -19,7 +18,7 @@ import (
 // paid". To tell those apart, the same calls are made again without interleaving. An error that comes then too is
 // ordinary.
 
-func (c *testCase) warnOfCallErrors(t *testing.T, rec *recording) {
+func (c *driver) warnOfCallErrors(rec *recording) {
 	o := rec.outcome
 	if o.Err != nil || o.Calls == nil || o.Calls.Raised == 0 || rec.history.Header.Job == nil {
 		return
@@ -28,7 +27,7 @@ func (c *testCase) warnOfCallErrors(t *testing.T, rec *recording) {
 	if len(afterWork) > 0 {
 		rec.warnOf(scenarios.ErrorAfterWork, tally.AfterWork, afterWork[0])
 	}
-	if i := slices.IndexFunc(raced, func(e warning.CallError) bool { return !c.isOrdinary(t, e) }); i >= 0 {
+	if i := slices.IndexFunc(raced, func(e warning.CallError) bool { return !c.isOrdinary(e) }); i >= 0 {
 		rec.warnOf(scenarios.InterleavingError, tally.InCall, raced[i])
 	}
 }
@@ -50,7 +49,7 @@ func (rec *recording) warnOf(name scenarios.Warning, stage tally.Stage, e warnin
 }
 
 // isOrdinary reports whether a call also gets its error alone, during the work of a rival, or after the earlier calls.
-func (c *testCase) isOrdinary(t *testing.T, e warning.CallError) bool {
+func (c *driver) isOrdinary(e warning.CallError) bool {
 	// The rival works for longer than the call took, so that a waiter times out again. Few lengths keep the cache small.
 	hold := plan.Gap(c.scenario, c.entry)
 	for hold < 2*e.Took() {
@@ -75,7 +74,7 @@ func (c *testCase) isOrdinary(t *testing.T, e warning.CallError) bool {
 	orders = append(orders, plan.PlainOrder{Calls: append(before, e.Words())},
 		plan.PlainOrder{Calls: append(serial, e.Words())})
 	return slices.ContainsFunc(orders, func(order plan.PlainOrder) bool {
-		kinds, known := c.errorsIn(t, order)
+		kinds, known := c.errorsIn(order)
 		return !known || slices.Contains(kinds, lockcode.KindOf(e.Return.Error))
 	})
 }
@@ -87,7 +86,7 @@ type plainOrderKey struct {
 }
 
 // errorsIn lists the kinds of errors that the calls of an order return. It depends only on the job and its servers.
-func (c *testCase) errorsIn(t *testing.T, order plan.PlainOrder) (kinds []string, known bool) {
+func (c *driver) errorsIn(order plan.PlainOrder) (kinds []string, known bool) {
 	cache := cmp.Or(c.setup.Locks, global).surveys
 	key := plainOrderKey{c.entry.Name, fmt.Sprintf("%#v", order), c.scenario.Servers}
 	if cached, has := cache.Load(key); has {
@@ -97,13 +96,13 @@ func (c *testCase) errorsIn(t *testing.T, order plan.PlainOrder) (kinds []string
 	if err != nil {
 		return nil, false
 	}
-	plain := testCase{entry: c.entry, policy: c.policy, eventLimit: c.eventLimit}
+	plain := driver{testCase{entry: c.entry, policy: c.policy, eventLimit: c.eventLimit}, c.t}
 	plain.use(scenario)
 	plain.setup = Setup{Implementation: c.entry.Name, Transport: Wire, Seed: 1}
-	if plain.complete(t) != nil {
+	if plain.complete() != nil {
 		return nil, false
 	}
-	rec := plain.dryRun(cues).execute(t)
+	rec := plain.dryRun(cues).execute(c.t)
 	if rec.outcome.Err != nil {
 		return nil, false
 	}

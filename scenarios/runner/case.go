@@ -10,6 +10,7 @@ import (
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
+	"github.com/picklock-dev/picklock/scenarios/internal/trail"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 )
 
@@ -36,6 +37,9 @@ type testCase struct {
 	clockOffset time.Duration
 	// evidenceAt, if set, ends the evidence then.
 	evidenceAt time.Duration
+	// route and explorer are those of an Exploration.
+	route    *trail.Route
+	explorer *strategy.Explorer
 }
 
 func newCase(setup Setup) (*testCase, error) {
@@ -64,7 +68,7 @@ func newCase(setup Setup) (*testCase, error) {
 		c.setup.Oversleep = setup.Oversleep.Sparing()
 	}
 	if setup.WorkloadOnly {
-		c.policy.learn, c.policy.afterwards = learnNothing, endThere
+		c.policy.preliminary, c.policy.afterwards = noExperiments, endThere
 	}
 	c.expectation, _ = setup.Scenario.Expects(setup.Implementation)
 	if c.eventLimit, err = eventLimit(); err != nil {

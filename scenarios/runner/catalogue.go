@@ -17,9 +17,17 @@ import (
 // built-in locks and those of Register.
 type Locks struct {
 	catalogue *impl.Catalogue
-	remotes   map[string]func(Setup) (*Outcome, error) // run the locks that this program does not have
-	learned   *sync.Map                                // a cache, see footprint
-	surveys   *sync.Map                                // a cache too, see Enumerate
+	remotes   map[string]Remote // run the locks that this program does not have
+	learned   *sync.Map         // a cache, see footprint
+	surveys   *sync.Map         // a cache too, see Enumerate
+}
+
+// Remote performs the operations of this package in another program, which has the lock.
+type Remote interface {
+	Run(Setup) (*Outcome, error)
+	Record(Setup) (*Recorded, error)
+	Survey(SurveyRequest) (Surveyed, error)
+	Explore(Exploration) (*Explored, error)
 }
 
 var global = &Locks{
@@ -33,12 +41,12 @@ func (l *Locks) Catalogue() *impl.Catalogue { return cmp.Or(l, global).catalogue
 // With returns the set with one more lock, which replaces one of the same name.
 func (l *Locks) With(entry impl.Entry) *Locks { return l.WithRemote(entry, nil) }
 
-// WithRemote is With for a lock that this program does not have: Run hands its setups over to run.
-func (l *Locks) WithRemote(entry impl.Entry, run func(Setup) (*Outcome, error)) *Locks {
+// WithRemote is With for a lock that this program does not have: each operation on it goes to remote.
+func (l *Locks) WithRemote(entry impl.Entry, remote Remote) *Locks {
 	others := slices.DeleteFunc(l.Catalogue().List(), func(e impl.Entry) bool { return e.Name == entry.Name })
-	remotes := map[string]func(Setup) (*Outcome, error){}
+	remotes := map[string]Remote{}
 	maps.Copy(remotes, cmp.Or(l, global).remotes)
-	remotes[entry.Name] = run
+	remotes[entry.Name] = remote
 	return &Locks{impl.NewCatalogue(append(others, entry)...), remotes, &sync.Map{}, &sync.Map{}}
 }
 
@@ -68,7 +76,7 @@ func (l *Locks) footprint(key footprintKey, find func() (footprint, error)) (foo
 	return f, err
 }
 
-func (l *Locks) remote(name string) func(Setup) (*Outcome, error) {
+func (l *Locks) remote(name string) Remote {
 	return cmp.Or(l, global).remotes[name]
 }
 
@@ -79,8 +87,8 @@ func Catalogue() *impl.Catalogue { return global.Catalogue() }
 func Register(entry impl.Entry) { global = global.With(entry) }
 
 // RegisterRemote is Register for a lock that this program does not have; see [Locks.WithRemote].
-func RegisterRemote(entry impl.Entry, run func(Setup) (*Outcome, error)) {
-	global = global.WithRemote(entry, run)
+func RegisterRemote(entry impl.Entry, remote Remote) {
+	global = global.WithRemote(entry, remote)
 }
 
 // Lookup finds a lock that a file names in the catalogue of this program.

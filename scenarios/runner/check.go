@@ -42,7 +42,7 @@ func (c *testCase) checkProperties(rec *recording) *Outcome {
 		return rec.endAborted()
 	}
 	o.Judging = checker.RecordedOptions(rec.history)
-	if explored := c.setup.exploredProperties(); explored != nil {
+	if explored := c.exploredProperties(); explored != nil {
 		o.Judging.Properties = explored
 	} else if c.rules.tableResults {
 		o.Judging.Properties = furtherProperties(o.Judging.Properties)

@@ -3,7 +3,6 @@ package runner
 import (
 	"cmp"
 	"slices"
-	"testing"
 
 	"github.com/picklock-dev/picklock/sim/redis"
 )
@@ -28,19 +27,6 @@ func (r *redises) buildCluster() {
 	for _, g := range groups {
 		r.seedNodes = append(r.seedNodes, g.Primary().Address())
 	}
-}
-
-// findLockSlot runs a scenario without faults up to the lock's first write. The lock may add a prefix to its name, so
-// only a run shows its slot.
-func (c *testCase) findLockSlot(t *testing.T) (int, error) {
-	r := c.dryRun(nil)
-	backend := &redises{run: r, findsSlot: true}
-	r.backend = backend
-	if err := r.execute(t).harnessError(); err != nil {
-		return 0, err
-	}
-	slot, _ := backend.cluster.FirstWrite()
-	return slot, nil
 }
 
 // finish tells the user of a cluster client that a standalone server cannot serve it.

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
@@ -29,20 +28,6 @@ func (s *Setup) Concrete() *scenarios.Scenario {
 func (c *testCase) keepFixedLease() {
 	if c.footprint.Fixed && slices.Contains(c.scenario.Conditions, plan.LongLease) {
 		lifted, _ := plan.Lift(plan.LongLease, c.scenario, c.setup.Plan, c.entry.Lease)
-		c.use(lifted)
-	}
-}
-
-// keepAcceptedName lifts the unusual name for a lock that grants nothing under it. A lock may well validate its name.
-func (c *testCase) keepAcceptedName(t *testing.T) {
-	if !slices.Contains(c.scenario.Conditions, plan.UnusualName) {
-		return
-	}
-	granted := slices.ContainsFunc(c.dryRun(nil).execute(t).history.Events, func(e history.Event) bool {
-		return e.Type == history.OK && (e.F == history.Acquire || e.F == history.TryAcquire)
-	})
-	if !granted {
-		lifted, _ := plan.Lift(plan.UnusualName, c.scenario, c.setup.Plan, c.entry.Lease)
 		c.use(lifted)
 	}
 }

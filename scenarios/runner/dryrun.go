@@ -3,24 +3,14 @@ package runner
 import (
 	"errors"
 	"slices"
-	"testing"
 
+	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
+	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 	"github.com/picklock-dev/picklock/sim"
 )
-
-// complete gives the case what only its own workload can show.
-func (c *testCase) complete(t *testing.T) (err error) {
-	c.keepFixedLease()
-	if c.entry.Guarantees.Cluster {
-		if c.lockSlot, err = c.findLockSlot(t); err != nil {
-			return err
-		}
-	}
-	return c.numberWinners(t)
-}
 
 // dryRun makes a run of the case, with another plan, that is not checked.
 func (c *testCase) dryRun(plan faults.Plan) *run {
@@ -39,12 +29,12 @@ type winners struct {
 // numberWinners replaces the winning requests of the plan by their numbers. Which request wins shows only when it has,
 // since a lock that polls sends many. So a dry run goes up to the first that a fault waits for, and the next one has
 // the fault there.
-func (c *testCase) numberWinners(t *testing.T) error {
+func (c *driver) numberWinners() error {
 	for answered := true; answered && c.setup.Plan.Winning(); {
 		c.setup.Plan = slices.Clone(c.setup.Plan)
 		r := c.dryRun(c.setup.Plan)
 		r.winners = &winners{sent: map[string][]requests.Request{}, won: map[string]int64{}}
-		if err := r.execute(t).harnessError(); err != nil {
+		if err := r.execute(c.t).harnessError(); err != nil {
 			return err
 		}
 		answered = r.answered
@@ -97,4 +87,31 @@ func (r *run) noteWin(p *requests.Call) {
 			}
 		}
 	}
+}
+
+// keepAcceptedName lifts the unusual name for a lock that grants nothing under it. A lock may well validate its name.
+func (c *driver) keepAcceptedName() {
+	if !slices.Contains(c.scenario.Conditions, plan.UnusualName) {
+		return
+	}
+	granted := slices.ContainsFunc(c.dryRun(nil).execute(c.t).history.Events, func(e history.Event) bool {
+		return e.Type == history.OK && (e.F == history.Acquire || e.F == history.TryAcquire)
+	})
+	if !granted {
+		lifted, _ := plan.Lift(plan.UnusualName, c.scenario, c.setup.Plan, c.entry.Lease)
+		c.use(lifted)
+	}
+}
+
+// findLockSlot runs a scenario without faults up to the lock's first write. The lock may add a prefix to its name, so
+// only a run shows its slot.
+func (c *driver) findLockSlot() (int, error) {
+	r := c.dryRun(nil)
+	backend := &redises{run: r, findsSlot: true}
+	r.backend = backend
+	if err := r.execute(c.t).harnessError(); err != nil {
+		return 0, err
+	}
+	slot, _ := backend.cluster.FirstWrite()
+	return slot, nil
 }

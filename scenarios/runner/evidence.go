@@ -5,7 +5,6 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"testing"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
@@ -14,7 +13,6 @@ import (
 	"github.com/picklock-dev/picklock/impl/redislock"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/scenarios/internal/observer"
-	"github.com/picklock-dev/picklock/scenarios/internal/warning"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -26,22 +24,6 @@ func (r *run) observe() {
 	if r.evidenceAt > 0 { // the run goes on: one that is cut off can leave state in a guest for the next seed
 		r.world.Observe(r.evidenceAt, r.finishEvidence)
 	}
-}
-
-// citeWarnings adds the lock's source line to the warnings about a request or a call. Only a traced run knows it, so
-// the run is repeated for each of them.
-func (c *testCase) citeWarnings(t *testing.T, rec *recording) {
-	for i := range rec.warnings {
-		w := &rec.warnings[i]
-		if w.Site == (warning.Site{}) || c.setup.Explorer != nil {
-			continue
-		}
-		again := *c
-		again.setup.Trace, again.setup.BreakAt, again.policy.afterwards = sim.Full, nil, endThere
-		again.evidenceAt = w.Site.At + 1
-		w.Cite(newRun(&again).execute(t).outcome.Evidence)
-	}
-	c.reportWarnings(rec)
 }
 
 // finishEvidence ends that, once. It must be called while the world still stands.

@@ -7,8 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/picklock-dev/picklock/scenarios/internal/warning"
-
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/history"
@@ -19,6 +17,8 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/effort"
 	"github.com/picklock-dev/picklock/scenarios/internal/observer"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
+	"github.com/picklock-dev/picklock/scenarios/internal/trail"
+	"github.com/picklock-dev/picklock/scenarios/internal/warning"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -94,6 +94,8 @@ type recording struct {
 	doubtsLockKeys bool
 	// unsupported names what a simulated server lacked, if that ended the run.
 	unsupported string
+	// trail is nil unless the case has a route.
+	trail *trail.Trail
 	// outcome has what is reported as it was recorded.
 	outcome *Outcome
 }
@@ -110,7 +112,7 @@ func newRun(c *testCase) *run {
 	return r
 }
 
-// execute runs the world.
+// execute runs the world once and returns its recording. A driver decides which executions are made.
 func (r *run) execute(t *testing.T) *recording {
 	if r.entry.Library { // a built-in lock draws only from its Environment
 		chance.Seed(t, r.setup.Seed) // again for each dry run, or it would be another run

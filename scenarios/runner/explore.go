@@ -8,40 +8,83 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/scenarios/internal/trail"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 	"github.com/picklock-dev/picklock/sim"
 )
+
+// Exploration asks for one run of an exhaustive search. It has an Explorer or a Route, and its setup a fixed plan.
+type Exploration struct {
+	Setup Setup
+	// Explorer schedules the run of a built-in lock, and can abandon it at a known state.
+	Explorer *strategy.Explorer `json:"-"`
+	// Route schedules the run of any lock. It needs a scenario with a Tick.
+	Route *trail.Route
+}
+
+// Explored is the result of an Exploration.
+type Explored struct {
+	// Outcome has the verdicts of the explored properties.
+	Outcome *Outcome
+	// Trail is nil without a Route.
+	Trail *trail.Trail
+}
+
+// Explore makes one run of an exhaustive search. A run that could not be finished is an error.
+func Explore(t *testing.T, e Exploration) (*Explored, error) {
+	e.Setup.Scenario = Enumerate(t, e.Setup)
+	c, err := newDriver(t, e.Setup)
+	if err != nil {
+		return nil, err
+	}
+	if remote := c.remote(); remote != nil {
+		return remote.Explore(e)
+	}
+	c.route = e.Route
+	c.explorer = e.Explorer
+	err = c.prepare()
+	if err != nil {
+		return nil, err
+	}
+	var rec *recording
+	if e.Route != nil {
+		c.policy.afterwards = endThere // only the workload is explored
+		rec = c.record()
+		c.check(rec)
+	} else {
+		rec = c.conclude()
+		c.reportWarnings(rec)
+	}
+	if rec.outcome.Err != nil {
+		return nil, rec.outcome.Err
+	}
+	return &Explored{Outcome: rec.outcome, Trail: rec.trail}, nil
+}
 
 // stateKeeper follows the history for the states of an exhaustive search.
 type stateKeeper interface{ event(*history.Event) }
 
 // exploredProperties are those that an exhaustive search checks; nil outside one.
-func (s *Setup) exploredProperties() (all []checker.Property) {
-	if s.Explorer != nil {
-		return s.Explorer.Properties
-	} else if s.Route != nil {
-		for _, name := range s.Route.Properties {
+func (c *testCase) exploredProperties() (all []checker.Property) {
+	if c.explorer != nil {
+		return c.explorer.Properties
+	} else if c.route != nil {
+		for _, name := range c.route.Properties {
 			all = append(all, checker.Property(name))
 		}
 	}
 	return all
 }
 
-// followRoute runs only the workload, without the recovery check and the reruns for warnings.
-func (c *testCase) followRoute(t *testing.T) *Outcome {
-	c.policy.afterwards = endThere
-	return c.check(c.record(t))
-}
-
 // explore applies the scenario's tick, and gives the run the schedule of its Route or Explorer, if it has one.
 func (r *run) explore(config *sim.Config) {
 	config.Tick = r.scenario.Tick
-	if route := r.setup.Route; route != nil {
+	if route := r.route; route != nil {
 		t := newTranscript(r)
-		r.memory, r.schedule, r.recording.outcome.Trail = t, strategy.Along(*route, t.trail, t), t.trail
+		r.memory, r.schedule, r.recording.trail = t, strategy.Along(*route, t.trail, t), t.trail
 		return
 	}
-	e := r.setup.Explorer
+	e := r.explorer
 	if e == nil {
 		return
 	}

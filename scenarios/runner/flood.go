@@ -20,25 +20,6 @@ const floodPart = 10
 // floods. A trace of a flood is too costly. This only saves time, and changes no result.
 const tracedPart = 200
 
-// executeUpToViolation executes the case. A gate's run that floods after a violation is made again, and ends with the
-// violation. The checker runs between the executions, so that it cannot change a trace.
-func (c *testCase) executeUpToViolation(t *testing.T) *recording {
-	if !c.policy.contain || !c.rules.endsAtFlood {
-		return newRun(c).execute(t)
-	}
-	if !c.mayPassWithViolation() {
-		return c.executeWithinShare(t)
-	}
-	// A run that exceeds the limit cannot pass, and its violation must not be lost. A saved run stays as it was.
-	rec := newRun(c).execute(t)
-	if errors.Is(rec.outcome.Err, ErrTooLong) && !c.setup.FixedPlan {
-		if _, violated := endOfFirstViolations(rec.history); violated {
-			return c.executeWithinShare(t)
-		}
-	}
-	return rec
-}
-
 // mayPassWithViolation says that a run should not be cut short, since it could then not pass.
 func (c *testCase) mayPassWithViolation() bool {
 	return c.setup.WholeFlood || len(c.entry.Known) > 0 && !c.setup.FixedPlan
@@ -46,23 +27,23 @@ func (c *testCase) mayPassWithViolation() bool {
 
 // executeWithinShare ends the run at a violation that it has by its share of the limit. Without one it goes on, and
 // ends at a later violation only if it then exceeds the limit.
-func (c *testCase) executeWithinShare(t *testing.T) *recording {
+func (c *driver) executeWithinShare() *recording {
 	isTraced := c.setup.Trace == sim.Full
 	if isTraced {
-		traced := newRun(c)
-		rec, stopped := traced.executeUntil(t, traced.mayFlood)
+		traced := newRun(&c.testCase)
+		rec, stopped := traced.executeUntil(c.t, traced.mayFlood)
 		if !stopped {
 			return rec
 		}
 	}
 	var end time.Duration
 	var violated bool
-	rec, flood := c.untracedRun().executeUpToFlood(t)
+	rec, flood := c.untracedRun().executeUpToFlood(c.t)
 	if flood != "" {
 		end, violated = endOfFirstViolations(rec.history)
 	}
 	if flood != "" && !violated {
-		rec = c.untracedRun().execute(t)
+		rec = c.untracedRun().execute(c.t)
 	}
 	if !violated && errors.Is(rec.outcome.Err, ErrTooLong) {
 		end, violated = endOfFirstViolations(rec.history)
@@ -71,12 +52,12 @@ func (c *testCase) executeWithinShare(t *testing.T) *recording {
 	if !violated && !isTraced {
 		return rec
 	}
-	again := newRun(c)
+	again := newRun(&c.testCase)
 	if violated {
 		again.enough = func() bool { return again.world.Now() > end }
 		again.recording.outcome.CutShort = flood
 	}
-	return again.execute(t)
+	return again.execute(c.t)
 }
 
 func (c *testCase) untracedRun() *run {

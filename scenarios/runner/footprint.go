@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"testing"
 
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/lockkeys"
@@ -57,8 +56,8 @@ type footprintKey struct {
 // parameters renders the lock's own settings, in the order of their names.
 func (c *testCase) parameters() string { return fmt.Sprintf("%q", c.expectation.Knobs) }
 
-// learn gives the case the footprint of its lock, in all the ways in which its programs acquire.
-func (c *testCase) learn(t *testing.T) error {
+// learnLock gives the case the footprint of its lock, in all the ways in which its programs acquire.
+func (c *driver) learnLock() error {
 	plain := footprintKey{
 		implementation: c.entry.Name, name: c.scenario.Lock, servers: c.scenario.Servers, permits: c.permits(),
 		parameters: c.parameters(),
@@ -79,7 +78,7 @@ func (c *testCase) learn(t *testing.T) error {
 		}
 	}
 	for i, s := range subjects {
-		f, err := c.setup.Locks.footprint(s, func() (footprint, error) { return c.observe(t, s) })
+		f, err := c.setup.Locks.footprint(s, func() (footprint, error) { return c.observe(s) })
 		if err != nil {
 			return err
 		}

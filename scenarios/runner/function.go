@@ -75,7 +75,7 @@ type functionCall struct {
 // no deadline for it.
 func forFunction(entry *impl.Entry) policy {
 	p := blackBox(entry)
-	p.learn, p.afterwards = (*testCase).learnApplication, (*run).auditApplication
+	p.preliminary, p.afterwards = keyExperiments, (*run).auditApplication
 	p.report, p.options = (*run).reportCalls, declared.OptionsOf(entry.Guarantees.Job)
 	p.explains = func(*scenarios.Scenario) bool { return false }
 	p.cancel, p.drains, p.ownKeys, p.mustReturn = (*run).cancelFunction, false, true, nil

@@ -1,10 +1,10 @@
 package runner
 
 import (
+	"fmt"
 	"math"
 	"path"
 	"slices"
-	"testing"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/facts/keys"
@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/scenarios/internal/lockkeys"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
+	"github.com/picklock-dev/picklock/scenarios/internal/warning"
 )
 
 // otherDate changes every field of a date and a time, and the day of the week.
@@ -19,9 +20,8 @@ const otherDate = 404*24*time.Hour + 13*time.Hour + 17*time.Minute + 11*time.Sec
 
 // keyExperiment makes the preliminary runs of a job or a loop. It is a lockkeys.Lab.
 type keyExperiment struct {
-	*testCase
+	*driver
 
-	t   *testing.T
 	err error
 }
 
@@ -38,7 +38,7 @@ func (x *keyExperiment) newRun(s lockkeys.Setting) *run {
 	if x.err != nil {
 		return nil
 	}
-	c := testCase{entry: x.entry, policy: x.policy, eventLimit: x.eventLimit, isKeyExperiment: true}
+	c := driver{testCase{entry: x.entry, policy: x.policy, eventLimit: x.eventLimit, isKeyExperiment: true}, x.t}
 	c.expectation.Knobs = x.expectation.Knobs
 	c.setup = Setup{Implementation: x.entry.Name, Transport: Wire, Seed: 1, Oversleep: Oversleep{After: fewAttempts}}
 	if s.Varied {
@@ -51,7 +51,7 @@ func (x *keyExperiment) newRun(s lockkeys.Setting) *run {
 		return nil
 	}
 	c.use(scenario)
-	x.err = c.complete(x.t)
+	x.err = c.complete()
 	if x.err != nil {
 		return nil
 	}
@@ -229,4 +229,28 @@ func (r *run) follow(test func(*history.Event) bool) func() *history.Event {
 		}
 		return nil
 	}
+}
+
+// learnApplication gives the case the footprint of its job or loop.
+func (c *driver) learnApplication() (err error) {
+	key := footprintKey{implementation: c.entry.Name, servers: c.scenario.Servers, parameters: c.parameters()}
+	c.footprint, err = c.setup.Locks.footprint(key, func() (footprint, error) {
+		x := &keyExperiment{driver: c}
+		f := x.footprint()
+		return f, x.err
+	})
+	return err
+}
+
+func (x *keyExperiment) footprint() footprint {
+	options := x.policy.options
+	found := lockkeys.Find(x, lockkeys.Program{Lease: x.entry.Lease, Calls: options.Calls, Repeats: options.Repeats})
+	f := footprint{locks: found, keys: found.Names, onlyCall: x.onlyCall(), calendar: x.followsCalendar()}
+	if found.Unmatched != "" {
+		f.refusal = fmt.Sprintf("the declared lock key %q matches no key; before its work the %s writes %s: correct the "+
+			"pattern, in which * stands for any text", found.Unmatched, x.policy.subject.Name, warning.Keys(found.Candidates))
+	} else if options.Invariant {
+		f.refusal = x.tryInvariant()
+	}
+	return f
 }

@@ -1,41 +1,13 @@
 package runner
 
 import (
-	"fmt"
 	"slices"
-	"testing"
 
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/internal/base/visible"
-	"github.com/picklock-dev/picklock/scenarios/internal/lockkeys"
-	"github.com/picklock-dev/picklock/scenarios/internal/warning"
 )
 
 // This file tells the lock keys of a job or a loop from its data during a run. Package lockkeys has found them.
-
-// learnApplication gives the case the footprint of its job or loop.
-func (c *testCase) learnApplication(t *testing.T) (err error) {
-	key := footprintKey{implementation: c.entry.Name, servers: c.scenario.Servers, parameters: c.parameters()}
-	c.footprint, err = c.setup.Locks.footprint(key, func() (footprint, error) {
-		x := &keyExperiment{testCase: c, t: t}
-		f := x.footprint()
-		return f, x.err
-	})
-	return err
-}
-
-func (x *keyExperiment) footprint() footprint {
-	options := x.policy.options
-	found := lockkeys.Find(x, lockkeys.Program{Lease: x.entry.Lease, Calls: options.Calls, Repeats: options.Repeats})
-	f := footprint{locks: found, keys: found.Names, onlyCall: x.onlyCall(), calendar: x.followsCalendar()}
-	if found.Unmatched != "" {
-		f.refusal = fmt.Sprintf("the declared lock key %q matches no key; before its work the %s writes %s: correct the "+
-			"pattern, in which * stands for any text", found.Unmatched, x.policy.subject.Name, warning.Keys(found.Candidates))
-	} else if options.Invariant {
-		f.refusal = x.tryInvariant()
-	}
-	return f
-}
 
 // LockKeys implements declared.StandIn.
 func (s standIn) LockKeys(patterns []string) {

@@ -115,7 +115,7 @@ func (m *memory) event(e *history.Event) {
 	if e.F == history.FaultApplied {
 		m.struck = e.Time
 	} else if e.F == history.Healed && m.run.unfinished > 0 {
-		m.run.setup.Explorer.Unfinished = true
+		m.run.explorer.Unfinished = true
 	}
 	node := m.run.world.Node(e.Node)
 	if e.Process < 0 || node == nil {

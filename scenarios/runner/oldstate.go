@@ -3,10 +3,8 @@ package runner
 import (
 	"cmp"
 	"slices"
-	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/declared"
@@ -47,38 +45,6 @@ func (z *zooKeeper) pathsOf(fault *faults.Fault) []string {
 		return nodes[:min(len(nodes), 1)]
 	}
 	return []string{fault.Path}
-}
-
-// warnOfOldState makes a violation the scenario's warning, if the same run on a new server has none of its kind.
-// Any other violation does not need the old state, and fails the run.
-func (c *testCase) warnOfOldState(t *testing.T, rec *recording) {
-	o := rec.outcome
-	if !plan.OnlyWarns(c.scenario) || o.Err != nil {
-		return
-	}
-	rec.warnings, o.Incidents = nil, nil // the old state may have caused these too, and the leaks
-	o.dropLeaks()
-	if checker.Overall(o.Verdicts) != checker.Violated {
-		return
-	}
-	control := *c
-	control.setup.Plan, control.setup.BreakAt = plan.WithoutOldState(c.scenario, c.setup.Plan), nil
-	_, fresh := control.decide(t)
-	if fresh.Err != nil {
-		return
-	}
-	anyway := cause.Candidates(fresh.Verdicts, nil, 0)
-	needsOldState := func(v checker.Violation) bool {
-		return !slices.ContainsFunc(anyway, func(other cause.Violated) bool { return other.Violation.Kind == v.Kind })
-	}
-	for _, v := range cause.Candidates(o.Verdicts, nil, 0) {
-		if incident := v.Violation; needsOldState(incident) {
-			incident.Text = c.oldState() + ", " + incident.Text
-			rec.raise(c.scenario.Warning, incident, incident.Text)
-			break
-		}
-	}
-	o.withdraw(needsOldState)
 }
 
 // withdraw removes the violations that have become a warning. A property that has no others is skipped.

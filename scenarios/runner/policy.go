@@ -2,7 +2,6 @@ package runner
 
 import (
 	"context"
-	"testing"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/facts/subject"
@@ -45,8 +44,9 @@ type policy struct {
 	contain, opaque bool
 	// watch makes what records the lock's state on Redis.
 	watch func(r *redises) watcher
-	// learn finds the lock's footprint before the run. afterwards goes on when the workload is over.
-	learn      func(c *testCase, t *testing.T) error
+	// preliminary says which runs find the lock's footprint.
+	preliminary preliminary
+	// afterwards goes on when the workload is over.
 	afterwards func(r *run)
 	// mustReturn selects the open calls that a run waits for then; nil = none.
 	mustReturn func(openCall) bool
@@ -64,6 +64,14 @@ type policy struct {
 	// explains reports whether the history shows by which bug pattern the lock broke.
 	explains func(s *scenarios.Scenario) bool
 }
+
+type preliminary int
+
+const (
+	noExperiments preliminary = iota
+	lockExperiments
+	keyExperiments
+)
 
 type contextEnd int
 
@@ -97,7 +105,7 @@ func forLock(entry *impl.Entry) policy {
 // decodeRecords has a built-in lock checked by its data on the server, which takes the place of a footprint and shows
 // the bug patterns of its design. The workload assumes no deadline, since to state none is one of those bugs.
 func (p *policy) decodeRecords(entry *impl.Entry) {
-	p.watch, p.learn, p.mustReturn = watchRecords, learnNothing, nil
+	p.watch, p.preliminary, p.mustReturn = watchRecords, noExperiments, nil
 	p.opaque, p.contain, p.abridges, p.leasesEnd = false, false, false, entry.Guarantees.Leased
 	p.entered, p.acquired = func(*client) {}, func(*client) {}
 	p.assume, p.contextEnd = assumeNothing, onReturn
@@ -112,14 +120,14 @@ func blackBox(entry *impl.Entry) policy {
 	p := policy{
 		describe: func(*history.Header) {}, cancel: (*run).cancelLock, cancelled: func(*client) {}, drains: true,
 		transport: Wire, contain: true, opaque: true, leasesEnd: true,
-		watch:      watchWrites,
-		report:     (*run).reportLeaks,
-		learn:      (*testCase).learn,
-		afterwards: (*run).checkRecovery,
-		mustReturn: isUnjudged,
-		entered:    (*client).noteEndedLevels,
-		acquired:   (*client).noteToken,
-		assume:     (*client).assumeLease, contextEnd: beforeRelease,
+		watch:       watchWrites,
+		report:      (*run).reportLeaks,
+		preliminary: lockExperiments,
+		afterwards:  (*run).checkRecovery,
+		mustReturn:  isUnjudged,
+		entered:     (*client).noteEndedLevels,
+		acquired:    (*client).noteToken,
+		assume:      (*client).assumeLease, contextEnd: beforeRelease,
 		explains: func(s *scenarios.Scenario) bool { return s.Server == scenarios.RedisMachine && s.Servers <= 1 },
 	}
 	if entry.Guarantees.Renewed {
@@ -132,5 +140,4 @@ func blackBox(entry *impl.Entry) policy {
 	return p
 }
 
-func learnNothing(*testCase, *testing.T) error { return nil }
-func endThere(*run)                            {}
+func endThere(*run) {}

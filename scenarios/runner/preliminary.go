@@ -5,7 +5,6 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"testing"
 	"time"
 
 	"github.com/picklock-dev/picklock/internal/base/declared"
@@ -71,7 +70,7 @@ func shortest(ttls map[string]time.Duration, keys []string) (least time.Duration
 
 // observe makes the preliminary runs of a subject. It fails only if the lock has cost its worker: whatever else goes
 // wrong is left to the runs that are checked.
-func (c *testCase) observe(t *testing.T, of footprintKey) (footprint, error) {
+func (c *driver) observe(of footprintKey) (footprint, error) {
 	seen := &observations{Observed: warning.Observed{Lease: cmp.Or(c.entry.Lease, usualLease)}}
 	for _, e := range experiments {
 		if e.stage == afterWorkload || e.stage == forWarnings && (of.keys != "" || of.read) {
@@ -93,7 +92,7 @@ func (c *testCase) observe(t *testing.T, of footprintKey) (footprint, error) {
 					e.script(d, rival)
 				}
 			}
-			err := d.execute(t).outcome.Err
+			err := d.execute(c.t).outcome.Err
 			if _, crashed := errors.AsType[*lockcode.Crash](err); crashed || lockcode.Abandoned(err) {
 				return footprint{}, err
 			}

@@ -11,10 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/scenarios"
-	"github.com/picklock-dev/picklock/scenarios/internal/survey"
-	"github.com/picklock-dev/picklock/scenarios/internal/trail"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
-	"github.com/picklock-dev/picklock/scenarios/table/moment"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -57,25 +54,11 @@ type Setup struct {
 	// WorkloadOnly leaves out the runs that learn the keys of a user-supplied lock, and its recovery check.
 	WorkloadOnly bool `json:",omitempty"`
 
-	// Unchecked asks only for the history of the workload and for Outcome.Moments. The outcome has no verdicts, and its
-	// Timeline nothing but the History.
-	Unchecked bool `json:",omitempty"`
-
-	// SurveyRounds, if set, asks for Outcome.Survey in place of a run; see Enumerate.
-	SurveyRounds int `json:",omitempty"`
-	// SurveyRequest, if set, asks for Outcome.SurveyReply; see EnumerateBy.
-	SurveyRequest *survey.Request `json:",omitempty"`
-
 	// Unrecovered is that of an earlier outcome of this run. It saves time, and changes no result.
 	Unrecovered bool `json:",omitempty"`
 
 	// Everything makes the outcome's decisions complete: those of Decisions, and what is as drawn.
 	Everything bool
-
-	// Explorer, if set, schedules the run as part of an exhaustive search. It needs a fixed plan and a built-in lock.
-	Explorer *strategy.Explorer `json:"-"`
-	// Route does the same for any lock, and asks for Outcome.Trail. It needs a fixed plan and a scenario with a Tick.
-	Route *trail.Route `json:",omitempty"`
 
 	// BreakAt is the instant at which a debugger stops; nil = there is no debugger.
 	BreakAt *time.Duration `json:",omitempty"`
@@ -117,8 +100,6 @@ type Outcome struct {
 	Skipped []int64 `json:",omitempty"`
 	// Busy has, for each server with a service time, the periods in which it worked.
 	Busy [][]sim.Range `json:"-"`
-	// Trail answers Setup.Route.
-	Trail *trail.Trail `json:",omitempty"`
 	// Cut says why a run ended before it had made the Grants of its scenario.
 	Cut measure.Cut `json:",omitempty"`
 	// CutShort says why a run with a violation was ended before its time; "" = it was not.
@@ -145,20 +126,8 @@ type Outcome struct {
 	Errors []tally.Error `json:",omitempty"`
 	// Refused is the line at which the code did something that is not simulated, if that is known.
 	Refused evidence.Frame `json:",omitzero"`
-	// Case is set in a scenario with enumerated cases, and Survey if the setup has asked for it.
-	Case   *tally.Case `json:",omitempty"`
-	Survey string      `json:",omitempty"`
-	// SurveyReply answers Setup.SurveyRequest.
-	SurveyReply survey.Reply `json:",omitzero"`
-	// Moments are the requests of c1's first turn, and AwaitedReplicas is the most that one of them waited for. Both
-	// answer Setup.Unchecked.
-	Moments         []moment.Moment `json:",omitempty"`
-	AwaitedReplicas int             `json:",omitempty"`
-	// FixedLease says that the lock keeps its own lease, whatever the scenario has. It answers Setup.Unchecked too.
-	FixedLease bool `json:",omitempty"`
-	// TTL is the shortest that the first acquire gave to a lock key, or 0. It answers Setup.Unchecked in a run without
-	// faults.
-	TTL time.Duration `json:",omitempty"`
+	// Case is set in a scenario with enumerated cases.
+	Case *tally.Case `json:",omitempty"`
 	// Instrumented says that the instrumented build made the run.
 	Instrumented bool
 	// Evidence is what counterexamples show of requests, replies and source lines; nil without a full trace.

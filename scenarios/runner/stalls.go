@@ -3,13 +3,9 @@ package runner
 import (
 	"slices"
 	"sync"
-	"testing"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
-	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -46,26 +42,4 @@ func (l *stallLog) all() []evidence.Stall {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	return slices.Clone(l.stalls)
-}
-
-// rerunWithoutStalls repeats a traced case that has failed without its stalls, and adds the result to the evidence.
-// No cause blames a stall without that result.
-func (c *testCase) rerunWithoutStalls(t *testing.T, o *Outcome) {
-	if o.Err != nil || o.Evidence == nil || !cause.MayBlameStalls(o.Evidence) || !o.hasViolation() ||
-		c.setup.Explorer != nil || c.setup.BreakAt != nil {
-		return
-	}
-	without := *c
-	without.setup.Plan = slices.DeleteFunc(slices.Clone(c.setup.Plan), func(f faults.Fault) bool {
-		return f.Kind == faults.Stall
-	})
-	without.setup.Trace, without.setup.Exchanges, without.setup.Unrecovered = sim.HashOnly, false, false
-	_, rerun := without.decide(t)
-	o.Evidence.PassesWithoutStalls = rerun.passes()
-}
-
-// passes reports whether the run ended, and its checks finished without a violation.
-func (o *Outcome) passes() bool {
-	gaveUp := slices.ContainsFunc(o.Verdicts, func(v checker.Verdict) bool { return v.GaveUp })
-	return o.Err == nil && !gaveUp && !o.hasViolation()
 }

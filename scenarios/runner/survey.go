@@ -14,24 +14,55 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/internal/survey"
 )
 
+// SurveyRequest asks for some of the runs that list the steps of a program.
+type SurveyRequest struct {
+	Scenario       *scenarios.Scenario
+	Implementation string
+	// Locks and WholeFlood are as in a Setup.
+	Locks      *Locks `json:"-"`
+	WholeFlood bool   `json:",omitempty"`
+	// Part says which runs.
+	Part survey.Request
+}
+
+// Surveyed is the result of Survey.
+type Surveyed = survey.Reply
+
+// Setup is that from which the runs of a survey are derived.
+func (q *SurveyRequest) Setup() Setup {
+	return Setup{Scenario: q.Scenario, Implementation: q.Implementation, Locks: q.Locks, Seed: 1, WholeFlood: q.WholeFlood}
+}
+
+// Survey makes the runs of one request. Enumerate makes a whole survey of them.
+func Survey(t *testing.T, q SurveyRequest) (Surveyed, error) {
+	c, err := newDriver(t, q.Setup())
+	if err != nil {
+		return Surveyed{}, err
+	}
+	if remote := c.remote(); remote != nil {
+		return remote.Survey(q)
+	}
+	err = c.prepare()
+	if err != nil {
+		return Surveyed{}, err
+	}
+	return c.answer(q.Part)
+}
+
 // Enumerate returns the scenario of a setup. If that has enumerated cases and no survey yet, the result is a copy with
 // the survey of the setup's lock, and with one seed for each case.
 func Enumerate(t *testing.T, setup Setup) *scenarios.Scenario {
-	return EnumerateBy(setup, func(s *survey.Surveyor, base Setup) {
-		s.Complete(func(q survey.Request) (survey.Reply, error) {
-			base.SurveyRequest = &q
-			outcome, err := Finish(t, base)
-			if err != nil {
-				return survey.Reply{}, err
-			}
-			return outcome.SurveyReply, nil
+	return EnumerateBy(setup, func(s *survey.Surveyor, q SurveyRequest) {
+		s.Complete(func(part survey.Request) (survey.Reply, error) {
+			q.Part = part
+			return Survey(t, q)
 		})
 	})
 }
 
-// EnumerateBy is Enumerate for package campaign, which answers the surveyor with runs of the given setup. If it stops
+// EnumerateBy is Enumerate for package campaign, which has workers answer each part of the given request. If it stops
 // early, the result has no survey and only the undisturbed cases.
-func EnumerateBy(setup Setup, answer func(*survey.Surveyor, Setup)) *scenarios.Scenario {
+func EnumerateBy(setup Setup, answer func(*survey.Surveyor, SurveyRequest)) *scenarios.Scenario {
 	s := setup.Scenario
 	if s == nil || s.Cases != scenarios.Enumerated {
 		return s
@@ -48,36 +79,15 @@ func EnumerateBy(setup Setup, answer func(*survey.Surveyor, Setup)) *scenarios.S
 		return plan.WithSurvey(s, entry.Guarantees, known.(string))
 	}
 	e, _ := plan.NewEnumeration(s, entry.Guarantees) // only a survey can be invalid
-	surveyor := survey.New(e, survey.Rounds)
-	answer(surveyor, Setup{
-		Scenario: s, Implementation: setup.Implementation, Locks: setup.Locks, Seed: 1, WholeFlood: setup.WholeFlood,
+	surveyor := survey.New(e)
+	answer(surveyor, SurveyRequest{
+		Scenario: s, Implementation: setup.Implementation, Locks: setup.Locks, WholeFlood: setup.WholeFlood,
 	})
 	if !surveyor.Done() {
 		return plan.WithSurvey(s, entry.Guarantees, "")
 	}
 	surveys.Store(key, e.String())
 	return plan.WithSurvey(s, entry.Guarantees, e.String())
-}
-
-func (s *Setup) isSurvey() bool { return s.SurveyRequest != nil || s.SurveyRounds > 0 }
-
-// survey answers the setup's request, or else makes all rounds that it asks for.
-func (c *testCase) survey(t *testing.T) *Outcome {
-	if q := c.setup.SurveyRequest; q != nil {
-		reply, err := c.answer(t, *q)
-		return &Outcome{SurveyReply: reply, Err: err}
-	}
-	e, err := plan.NewEnumeration(c.setup.Scenario, c.entry.Guarantees)
-	if err != nil {
-		return &Outcome{Err: err}
-	}
-	survey.New(e, c.setup.SurveyRounds).Complete(func(q survey.Request) (reply survey.Reply, _ error) {
-		if err == nil {
-			reply, err = c.answer(t, q)
-		}
-		return reply, err
-	})
-	return &Outcome{Survey: e.String(), Err: err}
 }
 
 // allInjected reports whether each fault of a case was. One that has a copy for each server needs to hit only one of

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
@@ -18,25 +17,72 @@ import (
 	"github.com/picklock-dev/picklock/sim"
 )
 
-// recordUnchecked answers Setup.Unchecked. The run is a prefix of the one that would be checked.
-func (c *testCase) recordUnchecked(t *testing.T) *Outcome {
-	r := newRun(c)
+// Recorded is the result of Record.
+type Recorded struct {
+	// History ends with an event that says why, if the lock's code failed or needed what is not simulated.
+	History *history.History
+	// These are as in an Outcome.
+	Plan      faults.Plan
+	Strikes   []int
+	Origins   []int
+	Oversleep Oversleep `json:",omitzero"`
+	Hash      uint64
+	Events    uint64
+	Trace     sim.Trace
+	Leaks     []string
+	// Moments are the requests of c1's first turn, and AwaitedReplicas is the most that one of them waited for.
+	Moments         []moment.Moment `json:",omitempty"`
+	AwaitedReplicas int             `json:",omitempty"`
+	// FixedLease says that the lock keeps its own lease, whatever the scenario has.
+	FixedLease bool `json:",omitempty"`
+	// TTL is the shortest that the first acquire gave to a lock key. It is 0 without one, and in a run with faults.
+	TTL time.Duration `json:",omitempty"`
+}
+
+// Record executes the workload of a setup and checks nothing. The run is a prefix of the one that Run would check. A
+// run that could not be finished is an error.
+func Record(t *testing.T, setup Setup) (*Recorded, error) {
+	setup.Scenario = Enumerate(t, setup)
+	c, err := newDriver(t, setup)
+	if err != nil {
+		return nil, err
+	}
+	if remote := c.remote(); remote != nil {
+		return remote.Record(setup)
+	}
+	err = c.prepare()
+	if err != nil {
+		return nil, err
+	}
+	return c.recordUnchecked()
+}
+
+func (c *driver) recordUnchecked() (*Recorded, error) {
+	r := newRun(&c.testCase)
 	r.turn = &firstTurn{}
-	rec := r.execute(t)
+	rec := r.execute(c.t)
 	o := rec.outcome
-	o.Moments, o.AwaitedReplicas = r.turn.log.Moments(), r.turn.replicas
-	o.FixedLease = c.footprint.Fixed
+	var ttl time.Duration
 	if len(o.Plan) == 0 {
-		o.TTL = firstTTL(rec.history, c.footprint.keys)
+		ttl = firstTTL(rec.history, c.footprint.keys)
 	}
-	if _, aborted := errors.AsType[*lockcode.Abort](o.Err); aborted {
-		return rec.endAborted()
-	} else if rec.unsupported != "" {
-		return rec.endUnsupported(rec.unsupported)
+	_, aborted := errors.AsType[*lockcode.Abort](o.Err)
+	switch {
+	case aborted:
+		rec.endAborted()
+	case rec.unsupported != "":
+		rec.endUnsupported(rec.unsupported)
+	default:
+		room.Store(int64(len(rec.history.Events)) * 5 / 4)
 	}
-	room.Store(int64(len(rec.history.Events)) * 5 / 4)
-	o.Timeline = &checker.Timeline{History: rec.history}
-	return o
+	if o.Err != nil {
+		return nil, o.Err
+	}
+	return &Recorded{
+		History: rec.history, Plan: o.Plan, Strikes: o.Strikes, Origins: o.Origins, Oversleep: o.Oversleep,
+		Hash: o.Hash, Events: o.Events, Trace: o.Trace, Leaks: o.Leaks,
+		Moments: r.turn.log.Moments(), AwaitedReplicas: r.turn.replicas, FixedLease: c.footprint.Fixed, TTL: ttl,
+	}, nil
 }
 
 // firstTTL is the shortest TTL that one of the keys had been given when the first acquire returned.

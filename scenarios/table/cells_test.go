@@ -202,9 +202,9 @@ func unrepeatable(t *testing.T, c *Cell) (names []string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		setup := runner.Setup{Scenario: all[len(all)-1].Scenario, Implementation: c.Lock.Name, Seed: 1, Unchecked: true}
-		first, errFirst := runner.Finish(t, setup)
-		second, errSecond := runner.Finish(t, setup)
+		setup := runner.Setup{Scenario: all[len(all)-1].Scenario, Implementation: c.Lock.Name, Seed: 1}
+		first, errFirst := runner.Record(t, setup)
+		second, errSecond := runner.Record(t, setup)
 		if errFirst != nil || errSecond != nil || first.Hash != second.Hash || len(first.Leaks) > 0 {
 			names = append(names, tried.Name)
 		}

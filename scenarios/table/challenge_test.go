@@ -24,7 +24,7 @@ func TestOtherScenariosAgree(t *testing.T) {
 			for _, s := range challenges(t, l) {
 				for seed := range scenarios.SeedsUpTo(s.Seeds).All() {
 					runs++
-					setup := runner.Setup{Scenario: s, Implementation: l.Name, Seed: seed, Unchecked: true}
+					setup := runner.Setup{Scenario: s, Implementation: l.Name, Seed: seed}
 					concrete := *setup.Concrete()
 					concrete.Grace = max(concrete.Grace, 12*s.Lease, s.RecoveryBound())
 					setup.Scenario, setup.Oversleep = &concrete, runner.OversleepOf(s, seed)
@@ -74,13 +74,13 @@ func challenges(t *testing.T, l Lock) (all []*scenarios.Scenario) {
 
 func challenge(t *testing.T, l Lock, setup runner.Setup) {
 	t.Helper()
-	outcome, err := runner.Finish(t, setup)
+	outcome, err := runner.Record(t, setup)
 	if err != nil {
 		t.Errorf("%s, seed %d: %v", setup.Scenario.Name, setup.Seed, err)
 		return
 	}
-	found := anomaly.Check(outcome.Timeline.History).Anomalies
-	if found == nil || reenters(outcome.Timeline.History) {
+	found := anomaly.Check(outcome.History).Anomalies
+	if found == nil || reenters(outcome.History) {
 		return
 	}
 	var injected faults.Plan
@@ -97,11 +97,11 @@ func challenge(t *testing.T, l Lock, setup runner.Setup) {
 	if columns == nil {
 		return
 	}
-	without, err := runner.Finish(t, control)
+	without, err := runner.Record(t, control)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if anyway := anomaly.Check(without.Timeline.History).Anomalies; anyway != nil {
+	if anyway := anomaly.Check(without.History).Anomalies; anyway != nil {
 		found, columns = anyway, []string{"none", "long-work", "timeout"}
 	}
 	for _, a := range found {

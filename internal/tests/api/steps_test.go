@@ -92,13 +92,26 @@ func TestShardsOfStepsAddUp(t *testing.T) {
 		t.Fatal(err)
 	}
 	entry, _ := c.Locks.Lookup("job")
-	c.Shard, c.Locks = campaign.Shard{}, c.Locks.WithRemote(entry, func(runner.Setup) (*runner.Outcome, error) {
-		return nil, errors.New("a merge must not need the program")
-	})
+	c.Shard, c.Locks = campaign.Shard{}, c.Locks.WithRemote(entry, absentProgram{})
 	merged, err := c.Judge(false)
 	if err != nil || !slices.Equal(merged[0].Cases, whole[0].Cases) || campaign.Conclude(merged) != campaign.AsExpected {
 		t.Errorf("merged: %v, %v", merged[0].Judgement, err)
 	}
+}
+
+// absentProgram fails each operation.
+type absentProgram struct{}
+
+var errAbsent = errors.New("a merge must not need the program")
+
+func (absentProgram) Run(runner.Setup) (*runner.Outcome, error) { return nil, errAbsent }
+
+func (absentProgram) Record(runner.Setup) (*runner.Recorded, error) { return nil, errAbsent }
+
+func (absentProgram) Explore(runner.Exploration) (*runner.Explored, error) { return nil, errAbsent }
+
+func (absentProgram) Survey(runner.SurveyRequest) (runner.Surveyed, error) {
+	return runner.Surveyed{}, errAbsent
 }
 
 // A follower of this loop exits, so only its restart within the declared time gives a leader.

@@ -75,8 +75,11 @@ func (g *generator) compare(s *scenarios.Scenario) results {
 	s = withTableClients(s)
 	s.DefaultZooKeeper, s.Grace = true, max(s.Grace, s.RecoveryBound())
 	setup := g.setup(s)
-	setup.Unchecked = true
-	r := trial.Read(&setup, g.finish(setup), 0)
+	recorded, err := runner.Record(g.T, setup)
+	if err != nil {
+		g.Fatalf("%s, seed %d: %v\n%s", g.lock, g.seed, err, setup.Scenario.Text)
+	}
+	r := trial.Read(&setup, recorded, 0)
 	has := func(kind anomaly.Kind) bool { return slices.Contains(r.Anomalies, kind) }
 	return results{
 		Overlap: has(anomaly.Overlap), Star: r.NotLinearizable, StaleWrite: has(anomaly.StaleWrite),

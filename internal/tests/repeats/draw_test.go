@@ -30,11 +30,12 @@ type subject struct {
 var sources = []struct {
 	name string
 	draw func(*subject, *rand.Rand, *runner.Setup)
+	run  operation
 }{
-	{"suite", (*subject).fromSuite},
-	{"library", (*subject).fromLibrary},
-	{"table", (*subject).fromTable},
-	{"sweep", (*subject).fromSweep},
+	{"suite", (*subject).fromSuite, checked},
+	{"library", (*subject).fromLibrary, checked},
+	{"table", (*subject).fromTable, runner.Record},
+	{"sweep", (*subject).fromSweep, checked},
 }
 
 var library = sync.OnceValue(scenarios.Library)
@@ -108,11 +109,10 @@ func (s *subject) fromLibrary(random *rand.Rand, setup *runner.Setup) {
 
 func (s *subject) fromTable(random *rand.Rand, setup *runner.Setup) {
 	search := pick(random, s.searches...)
-	setup.Unchecked = true
 	setup.Oversleep = runner.OversleepOf(&scenarios.Scenario{}, setup.Seed)
 	setup.Oversleep.Brief = true
 	setup.Scenario = search.Waiter
-	survey, err := runner.Finish(s.T, *setup)
+	survey, err := runner.Record(s.T, *setup)
 	s.must(err)
 	drawn, _, err := search.Case(search.Draw(setup.Seed, survey.Moments))
 	s.must(err)

@@ -30,7 +30,7 @@ func TestDrawnRunsRepeat(t *testing.T) {
 		lock, source := pick(random, subjects...), pick(random, sources...)
 		setup := runner.Setup{Implementation: lock.Name, Seed: 1 + random.Uint64N(100_000)}
 		source.draw(lock, random, &setup)
-		expectRepeats(t, fmt.Sprintf("-first %d, from the %s", number, source.name), setup, *times)
+		expectRepeats(t, fmt.Sprintf("-first %d, from the %s", number, source.name), source.run, setup, *times)
 	}
 }
 
@@ -53,18 +53,30 @@ func TestThreadsThatWakeTogether(t *testing.T) {
 			t.Fatal(err)
 		}
 		scenario := newSubject(t, lock).blackBox(run.scenario)
-		expectRepeats(t, "the suite", runner.Setup{Implementation: run.lock, Scenario: scenario, Seed: run.seed}, 20)
+		setup := runner.Setup{Implementation: run.lock, Scenario: scenario, Seed: run.seed}
+		expectRepeats(t, "the suite", checked, setup, 20)
 	}
 }
 
-func expectRepeats(t *testing.T, origin string, setup runner.Setup, times int) {
+// operation makes a run and returns what must repeat.
+type operation func(*testing.T, runner.Setup) (*runner.Recorded, error)
+
+func checked(t *testing.T, setup runner.Setup) (*runner.Recorded, error) {
+	outcome, err := runner.Finish(t, setup)
+	if err != nil {
+		return nil, err
+	}
+	return &runner.Recorded{History: outcome.Timeline.History, Hash: outcome.Hash, Trace: outcome.Trace}, nil
+}
+
+func expectRepeats(t *testing.T, origin string, perform operation, setup runner.Setup, times int) {
 	t.Helper()
 	name := fmt.Sprintf("%s: seed %d of %s in %s", origin, setup.Seed, setup.Implementation, setup.Scenario.Name)
-	run := func() *runner.Outcome {
-		outcome, err := runner.Finish(t, setup)
+	run := func() *runner.Recorded {
+		outcome, err := perform(t, setup)
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
-			return &runner.Outcome{}
+			return &runner.Recorded{}
 		}
 		return outcome
 	}
@@ -75,7 +87,7 @@ func expectRepeats(t *testing.T, origin string, setup runner.Setup, times int) {
 	if repeats {
 		return
 	}
-	if setup.Implementation == "zk/go-zookeeper" && outcome.Timeline.Header.Checks.SharedSessions {
+	if setup.Implementation == "zk/go-zookeeper" && outcome.History.Header.Checks.SharedSessions {
 		t.Logf("%s does not repeat: its threads race within the library, see docs/internals/engine.md", name)
 		return
 	}

@@ -9,13 +9,9 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 )
 
-// Rounds is the number of stages with base runs in a whole survey.
-const Rounds = 2
-
 // Surveyor makes the survey of one program.
 type Surveyor struct {
 	result    *plan.Enumeration
-	rounds    int
 	worksOnce bool
 	seen      map[Identity]bool
 
@@ -36,8 +32,8 @@ type answer struct {
 }
 
 // New starts a survey, which it writes to e.
-func New(e *plan.Enumeration, rounds int) *Surveyor {
-	s := &Surveyor{result: e, rounds: rounds, seen: map[Identity]bool{}}
+func New(e *plan.Enumeration) *Surveyor {
+	s := &Surveyor{result: e, seen: map[Identity]bool{}}
 	s.begin(Footprint)
 	return s
 }
@@ -120,7 +116,7 @@ func (s *Surveyor) needs(i int, c plan.StepCase) bool {
 	case Undisturbed:
 		return true
 	case Disturbed:
-		return s.rounds >= Rounds && c.Reveals() && !s.result.Spins
+		return c.Reveals() && !s.result.Spins
 	default:
 		return i == 0 && s.result.IsPeriodic()
 	}

@@ -20,7 +20,7 @@ func newSurveyor(t *testing.T) (*Surveyor, *plan.Enumeration) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return New(e, Rounds), e
+	return New(e), e
 }
 
 // randomReply depends on all that a request says.

@@ -51,16 +51,20 @@ type Result struct {
 
 // Check finds the anomalies of a run. Outside the table, a grace period is too short to call late service stuck.
 func Check(setup *runner.Setup, o *runner.Outcome) anomaly.Report {
+	return check(setup, o.Timeline.History)
+}
+
+func check(setup *runner.Setup, h *history.History) anomaly.Report {
 	if setup.Scenario.AsDeployed {
-		return anomaly.CheckWithLateService(o.Timeline.History)
+		return anomaly.CheckWithLateService(h)
 	}
-	return anomaly.Check(o.Timeline.History)
+	return anomaly.Check(h)
 }
 
 // Read checks the history of a run.
-func Read(setup *runner.Setup, o *runner.Outcome, stage int) *Result {
-	h := o.Timeline.History
-	report := Check(setup, o)
+func Read(setup *runner.Setup, o *runner.Recorded, stage int) *Result {
+	h := o.History
+	report := check(setup, h)
 	illegal := report.Linearizability().Violation
 	r := &Result{
 		LongestOverlap: report.LongestOverlap, Events: len(h.Events), Moments: o.Moments,
@@ -95,7 +99,7 @@ func failure(h *history.History) string {
 
 // injected reports whether a fault after the stage was. Faults at the start often prepare for another too, so they
 // count only if the plan has no other.
-func injected(o *runner.Outcome, stage int) bool {
+func injected(o *runner.Recorded, stage int) bool {
 	some, all := false, true
 	for i, strikes := range o.Strikes {
 		if i < len(o.Origins) && o.Origins[i] < stage {

@@ -164,12 +164,14 @@ func (e *explainer) explainSymptom(s table.Symptom) error {
 func (e *explainer) repeatOnTime(late *reproduction) *reproduction {
 	w, r := late.witness, late.result
 	setup := e.table.Setup(e.cell.Lock, w.Scenario, w.Seed)
-	setup.Oversleep, setup.Unchecked = runner.Oversleep{}, true
-	outcome, err := e.run(setup)
+	setup.Oversleep = runner.Oversleep{}
+	recorded, err := cli.UntilInterrupted(e.cmd.Context(), func() (*runner.Recorded, error) {
+		return runner.Record(new(testing.T), setup)
+	})
 	if err != nil {
 		return late
 	}
-	w.Result, w.Punctual = trial.Read(&setup, outcome, w.Stage), true
+	w.Result, w.Punctual = trial.Read(&setup, recorded, w.Stage), true
 	if w.Steps > table.MostTracedSteps {
 		// A control stands for a whole column, and like the simplest run of a cell it only has to keep its result.
 		isAlike := w.Workload != "" || table.SymptomOf(r, w.Result) == table.SymptomOf(r, late.witness.Result)

@@ -48,16 +48,39 @@ func (b *bench) version(t *testing.T, p point.Point, onlyCases bool, limit time.
 	}
 	renamed := entryOf(t, p)
 	renamed.Name, s.lock.Name = "program", "program"
-	locks := s.locks.WithRemote(renamed, func(setup runner.Setup) (*runner.Outcome, error) {
-		setup.Implementation = p.String()
-		return runner.Run(t, setup)
-	})
+	locks := s.locks.WithRemote(renamed, alias{t, p.String()})
 	for _, row := range rows {
 		row.Implementation, row.Locks = s.lock.Name, locks
 	}
 	return version{rows, decide.Options{
 		Locks: []campaign.Description{s.lock}, Tolerate: []campaign.Kind{campaign.KindUnstable, campaign.KindLeak},
 	}}
+}
+
+// alias performs each operation on the lock of another name.
+type alias struct {
+	t    *testing.T
+	name string
+}
+
+func (a alias) Run(setup runner.Setup) (*runner.Outcome, error) {
+	setup.Implementation = a.name
+	return runner.Run(a.t, setup)
+}
+
+func (a alias) Record(setup runner.Setup) (*runner.Recorded, error) {
+	setup.Implementation = a.name
+	return runner.Record(a.t, setup)
+}
+
+func (a alias) Survey(q runner.SurveyRequest) (runner.Surveyed, error) {
+	q.Implementation = a.name
+	return runner.Survey(a.t, q)
+}
+
+func (a alias) Explore(e runner.Exploration) (*runner.Explored, error) {
+	e.Setup.Implementation = a.name
+	return runner.Explore(a.t, e)
 }
 
 // failures lists the defects by which a version fails a gate.

@@ -1,0 +1,125 @@
+package runner
+
+import (
+	"slices"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/explain/cause"
+	"github.com/picklock-dev/picklock/checker/explain/evidence"
+	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/scenarios/internal/plan"
+	"github.com/picklock-dev/picklock/scenarios/internal/warning"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// rerunWithoutClockFaults repeats a traced case without its clock faults if a cause suspects one, and adds the result
+// to the evidence. No cause blames a clock without that result.
+func (c *driver) rerunWithoutClockFaults(o *Outcome) {
+	without := *c
+	without.setup.Plan = slices.DeleteFunc(slices.Clone(c.setup.Plan), func(f faults.Fault) bool {
+		return f.Kind.SetsClock()
+	})
+	if len(without.setup.Plan) == len(c.setup.Plan) || c.setup.BreakAt != nil {
+		return
+	}
+	excused := !o.hasViolation()
+	if _, suspected := o.shapes(excused); !suspected {
+		return
+	}
+	without.setup.Exchanges = false
+	rec := without.record()
+	without.check(rec)
+	rerun := without.withProbeCalls(rec).outcome
+	if rerun.Err == nil && rerun.Evidence != nil {
+		shapes, _ := rerun.shapes(excused)
+		o.Evidence.WithoutClockFaults = &evidence.Rerun{Shapes: shapes}
+	}
+}
+
+func (o *Outcome) hasViolation() bool {
+	return slices.ContainsFunc(o.Verdicts, func(v checker.Verdict) bool { return len(v.Violations) > 0 })
+}
+
+// shapes are those of the violations, and with excused those of the excused overlaps too, which a warning explains.
+func (o *Outcome) shapes(excused bool) (shapes []string, clockSuspected bool) {
+	verdicts := slices.Clone(o.Verdicts)
+	for i, v := range verdicts {
+		for _, x := range v.ExcusedOverlaps {
+			if excused {
+				verdicts[i].Violations = append(slices.Clip(verdicts[i].Violations), x.Overlap)
+			}
+		}
+	}
+	if o.Err != nil || o.Evidence == nil || cause.Candidates(verdicts, nil, 1) == nil {
+		return nil, false
+	}
+	return cause.Join(o.Timeline, o.Timeline.Header.Lock, o.Evidence).Shapes(verdicts)
+}
+
+// rerunWithoutStalls repeats a traced case that has failed without its stalls, and adds the result to the evidence.
+// No cause blames a stall without that result.
+func (c *driver) rerunWithoutStalls(o *Outcome) {
+	if o.Err != nil || o.Evidence == nil || !cause.MayBlameStalls(o.Evidence) || !o.hasViolation() ||
+		c.setup.BreakAt != nil {
+		return
+	}
+	without := *c
+	without.setup.Plan = slices.DeleteFunc(slices.Clone(c.setup.Plan), func(f faults.Fault) bool {
+		return f.Kind == faults.Stall
+	})
+	without.setup.Trace, without.setup.Exchanges, without.setup.Unrecovered = sim.HashOnly, false, false
+	o.Evidence.PassesWithoutStalls = without.decide().outcome.passes()
+}
+
+// passes reports whether the run ended, and its checks finished without a violation.
+func (o *Outcome) passes() bool {
+	gaveUp := slices.ContainsFunc(o.Verdicts, func(v checker.Verdict) bool { return v.GaveUp })
+	return o.Err == nil && !gaveUp && !o.hasViolation()
+}
+
+// citeWarnings adds the lock's source line to the warnings about a request or a call. Only a traced run knows it, so
+// the run is repeated for each of them.
+func (c *driver) citeWarnings(rec *recording) {
+	for i := range rec.warnings {
+		w := &rec.warnings[i]
+		if w.Site == (warning.Site{}) {
+			continue
+		}
+		again := c.testCase
+		again.setup.Trace, again.setup.BreakAt, again.policy.afterwards = sim.Full, nil, endThere
+		again.evidenceAt = w.Site.At + 1
+		w.Cite(newRun(&again).execute(c.t).outcome.Evidence)
+	}
+}
+
+// warnOfOldState makes a violation the scenario's warning, if the same run on a new server has none of its kind.
+// Any other violation does not need the old state, and fails the run.
+func (c *driver) warnOfOldState(rec *recording) {
+	o := rec.outcome
+	if !plan.OnlyWarns(c.scenario) || o.Err != nil {
+		return
+	}
+	rec.warnings, o.Incidents = nil, nil // the old state may have caused these too, and the leaks
+	o.dropLeaks()
+	if checker.Overall(o.Verdicts) != checker.Violated {
+		return
+	}
+	control := *c
+	control.setup.Plan, control.setup.BreakAt = plan.WithoutOldState(c.scenario, c.setup.Plan), nil
+	fresh := control.decide().outcome
+	if fresh.Err != nil {
+		return
+	}
+	anyway := cause.Candidates(fresh.Verdicts, nil, 0)
+	needsOldState := func(v checker.Violation) bool {
+		return !slices.ContainsFunc(anyway, func(other cause.Violated) bool { return other.Violation.Kind == v.Kind })
+	}
+	for _, v := range cause.Candidates(o.Verdicts, nil, 0) {
+		if incident := v.Violation; needsOldState(incident) {
+			incident.Text = c.oldState() + ", " + incident.Text
+			rec.raise(c.scenario.Warning, incident, incident.Text)
+			break
+		}
+	}
+	o.withdraw(needsOldState)
+}
