@@ -51,7 +51,7 @@ func show(h *history.History, verdicts []checker.Verdict, entries []spacetime.En
 func kept(t testing.TB) export.Run {
 	t.Helper()
 	read := func(name string) []byte {
-		text, err := os.ReadFile(filepath.Join("..", "..", "testdata", "run", name))
+		text, err := os.ReadFile(filepath.Join("..", "..", "cmd", "picklock", "testdata", "run", name))
 		if err != nil {
 			t.Fatal(err)
 		}
