@@ -12,6 +12,7 @@ require (
 
 require (
 	github.com/jonboulle/clockwork v0.5.0
+	github.com/picklock-dev/picklock/examples v0.0.0-00010101000000-000000000000
 	github.com/redis/go-redis/v9 v9.23.0
 )
 

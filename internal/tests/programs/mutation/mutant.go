@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	_ "github.com/picklock-dev/picklock/examples/textbook" // the generated test imports it, so go.mod must require it
 )
 
 // Mutant is one small change to a correct lock.
