@@ -1,6 +1,7 @@
 package observer
 
 import (
+	"cmp"
 	"maps"
 	"runtime"
 	"slices"
@@ -193,7 +194,15 @@ func (o *Observer) goroutines(machine string) (found []evidence.Goroutine) {
 			})
 		}
 	}
+	// The runtime's order depends on the worker's earlier runs, and a cause cites the first goroutine that fits.
+	slices.SortFunc(found, func(a, b evidence.Goroutine) int {
+		return cmp.Or(cmp.Compare(a.Call, b.Call), slices.CompareFunc(a.Stack, b.Stack, compareFrames))
+	})
 	return found
+}
+
+func compareFrames(a, b evidence.Frame) int {
+	return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line))
 }
 
 // indexOf is the index in the history of the call that a purpose stands for, or 0.

@@ -30,7 +30,7 @@ func TestGoGate(t *testing.T) {
 // TestGuestGates does the same for a job in each of Python, Node and Java. It needs javac, a python3 with redis-py,
 // and the packages of guests/node. In internal/tests/programs:
 //
-//	npm ci --prefix guests/node
+//	npm ci --prefix ../../../examples/guests/node
 //	PICKLOCK_GUEST_EXAMPLES=$PWD/../../../examples/guests go test ./gates -run TestGuestGates
 func TestGuestGates(t *testing.T) {
 	directory, command := unpack(t, "f047e30a")
