@@ -105,6 +105,7 @@ linters:
           allow:
             - $gostd
             - github.com/picklock-dev/picklock/checker/history
+            - github.com/picklock-dev/picklock/checker/internal/bounded
             - github.com/anishathalye/porcupine
         # Knows no lock, no plan of faults and no property.
         sim:

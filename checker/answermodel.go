@@ -8,6 +8,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"github.com/picklock-dev/picklock/checker/internal/bounded"
 	"github.com/picklock-dev/picklock/checker/linearizability"
 )
 
@@ -27,16 +28,15 @@ type grantStep struct {
 
 // answerModel is the sequential specification of a lock with refusals, queries and extensions. Its state is the grants
 // in force, by their start.
-func (tl *Timeline) answerModel(budget *int) porcupine.Model {
-	model := tl.holdModel(budget)
+func (tl *Timeline) answerModel() porcupine.Model {
+	model := tl.holdModel()
 	change := model.Step
 	model.Step = func(state, input, _ any) (bool, any) {
 		step := input.(grantStep)
 		if step.answer == nil {
 			return change(state, holdStep{step.claim, step.ends}, nil)
 		}
-		*budget--
-		return *budget >= 0 && tl.answerIn(state.([]*claim), step.answer) == step.answer.yes, state
+		return tl.answerIn(state.([]*claim), step.answer) == step.answer.yes, state
 	}
 	return model
 }
@@ -114,14 +114,5 @@ func (tl *Timeline) porcupineOnAnswers(grants []grant, answers []answer) lineari
 			}
 		}
 	}
-	budget := linearizability.MaxSteps
-	switch {
-	case len(operations) > linearizability.MaxOperations:
-		return linearizability.Unknown
-	case porcupine.CheckOperations(tl.answerModel(&budget), operations):
-		return linearizability.Legal
-	case budget < 0:
-		return linearizability.Unknown
-	}
-	return linearizability.Illegal
+	return linearizability.ResultOf(bounded.Check(tl.answerModel(), operations))
 }

@@ -15,7 +15,7 @@ import (
 // events: histories from elsewhere have clocks too coarse to tell. One that nothing ended outlasts the history, so that
 // it overlaps all that start after it, at the last time of the history too.
 func (tl *Timeline) judgeExclusion(_ Options, f *findings) Verdict {
-	decided := tl.decideHolds(false, func(log *lockLog) bool { return tl.sweep(log, f) })
+	decided := tl.decideHolds(func(log *lockLog) bool { return tl.sweep(log, f) })
 	if decided.Disagreement {
 		return decided
 	}

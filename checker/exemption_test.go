@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/checker/linearizability"
+	"github.com/picklock-dev/picklock/checker/internal/bounded"
 )
 
 // takeover has c1 acquire at 1s with a lease of 10s. Then come a fault, the grant to c2, and the end of c1's hold.
@@ -160,17 +160,15 @@ func TestLossIsFinal(t *testing.T) {
 
 func TestDisagreementIsAnInternalError(t *testing.T) {
 	blind := func(*lockLog) bool { return false }
-	v := takeover{"", "", "3s", "4s"}.timeline(t).decideHolds(false, blind)
+	v := takeover{"", "", "3s", "4s"}.timeline(t).decideHolds(blind)
 	if !v.Disagreement || !v.GaveUp || v.Result != Unknown {
 		t.Errorf("%+v", v)
 	}
 }
 
-func TestBeyondPorcupinesLimit(t *testing.T) {
-	for operations, want := range map[int]string{100: ByPorcupine, 8 * linearizability.MaxOperations: bySweep} {
-		g := generator{clients: 2, operations: operations, blocking: true}
-		if v := verdictOn(NewTimeline(g.generate(1)), MutualExclusion); v.Result != Holds || v.By[0] != want {
-			t.Errorf("%d operations: by %v, %v", operations, v.By, v)
-		}
+func TestPorcupineDecidesLongHistories(t *testing.T) {
+	g := generator{clients: 2, operations: 4 * bounded.MaxOperations, blocking: true}
+	if v := verdictOn(NewTimeline(g.generate(1)), MutualExclusion); v.Result != Holds || v.By[0] != ByPorcupine {
+		t.Errorf("by %v, %v", v.By, v)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/internal/bounded"
 	"github.com/picklock-dev/picklock/checker/linearizability"
 )
 
@@ -28,14 +29,11 @@ type holdStep struct {
 }
 
 // holdModel is the sequential specification of what clients observe. Its state is the open claims, by their start.
-func (tl *Timeline) holdModel(budget *int) porcupine.Model {
+func (tl *Timeline) holdModel() porcupine.Model {
 	return porcupine.Model{
 		Init: func() any { return []*claim(nil) },
 		Step: func(state, input, _ any) (bool, any) {
 			holders, step := state.([]*claim), input.(holdStep)
-			if *budget--; *budget < 0 {
-				return false, state
-			}
 			at, open := slices.BinarySearchFunc(holders, step.claim, func(x, y *claim) int {
 				return cmp.Or(x.start.compare(y.start), x.client-y.client, x.acquire-y.acquire)
 			})
@@ -51,24 +49,24 @@ func (tl *Timeline) holdModel(budget *int) porcupine.Model {
 	}
 }
 
-// holdOperations renders the claims of a lock for Porcupine. With whole, an acquire or release may take effect anywhere
+// holdOperations renders claims for Porcupine. With whole, an acquire or release may take effect anywhere
 // between its call and its return; without, a claim is pinned to its own start and end.
-func (tl *Timeline) holdOperations(log *lockLog, whole bool) []porcupine.Operation {
+func (tl *Timeline) holdOperations(claims []claim, whole bool) []porcupine.Operation {
 	type stamp struct {
 		time time.Duration
 		rank int // at one time: ends of earlier claims, then claims in order, then returns of releases
 		into *int64
 	}
-	operations := make([]porcupine.Operation, 0, 2*len(log.claims))
-	stamps := make([]stamp, 0, 4*len(log.claims))
+	operations := make([]porcupine.Operation, 0, 2*len(claims))
+	stamps := make([]stamp, 0, 4*len(claims))
 	add := func(step holdStep, call, ret stamp) {
 		operations = append(operations, porcupine.Operation{ClientId: step.claim.client, Input: step})
 		o := &operations[len(operations)-1]
 		call.into, ret.into = &o.Call, &o.Return
 		stamps = append(stamps, call, ret)
 	}
-	for k := range log.claims {
-		c := &log.claims[k]
+	for k := range claims {
+		c := &claims[k]
 		if c.empty() {
 			continue
 		}
@@ -96,36 +94,29 @@ func (tl *Timeline) holdOperations(log *lockLog, whole bool) []porcupine.Operati
 	return operations
 }
 
-// porcupineOnHolds is Porcupine's answer about the claims of a lock, Unknown beyond the limits.
-func (tl *Timeline) porcupineOnHolds(log *lockLog, whole bool) linearizability.Result {
-	if 2*len(log.claims) > linearizability.MaxOperations {
-		return linearizability.Unknown
+// firstConflict returns the first claim of a lock that Porcupine cannot admit, or nil. Only one order needs a check:
+// a claim that takes effect earlier in its acquire, or ends later in its release, admits nothing more.
+func (tl *Timeline) firstConflict(log *lockLog) *claim {
+	operations := tl.holdOperations(log.claims, false)
+	slices.SortFunc(operations, func(x, y porcupine.Operation) int { return cmp.Compare(x.Call, y.Call) })
+	illegal := bounded.FirstIllegal(tl.holdModel(), operations)
+	if illegal == nil {
+		return nil
 	}
-	budget := linearizability.MaxSteps
-	switch {
-	case porcupine.CheckOperations(tl.holdModel(&budget), tl.holdOperations(log, whole)):
-		return linearizability.Legal
-	case budget < 0:
-		return linearizability.Unknown
-	}
-	return linearizability.Illegal
+	return illegal.Input.(holdStep).claim
 }
 
 // decideHolds has Porcupine decide whether the claims of each lock obey the conflict rule. The sweep, which reports
-// whether it found a conflict, is the cross-check, describes the violations, and decides beyond Porcupine's limits.
-func (tl *Timeline) decideHolds(whole bool, sweep func(*lockLog) bool) Verdict {
+// whether it found a conflict, is the cross-check, and describes the violations.
+func (tl *Timeline) decideHolds(sweep func(*lockLog) bool) Verdict {
 	v := Verdict{Result: Holds, By: []string{ByPorcupine, bySweep}}
 	for _, log := range tl.locks {
-		answer := tl.porcupineOnHolds(log, whole)
-		illegal := answer == linearizability.Illegal
-		switch {
-		case answer == linearizability.Unknown:
-			illegal, v.By = sweep(log), []string{bySweep}
-		case sweep(log) != illegal:
-			return disagreement(log, bySweep, answer)
+		answer := linearizability.Legal
+		if tl.firstConflict(log) != nil {
+			answer, v.Result = linearizability.Illegal, Violated
 		}
-		if illegal {
-			v.Result = Violated
+		if sweep(log) != (answer == linearizability.Illegal) {
+			return disagreement(log, bySweep, answer)
 		}
 	}
 	return v

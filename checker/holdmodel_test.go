@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/checker/linearizability"
 )
 
 // TestPorcupineAlone gives Porcupine a run of the broken lock of examples/textbook, without the sweep.
@@ -21,10 +20,8 @@ func TestPorcupineAlone(t *testing.T) {
 		t.Fatal(err)
 	}
 	tl := NewTimeline(&h)
-	for _, whole := range []bool{false, true} {
-		if got := tl.porcupineOnHolds(tl.locks[0], whole); got != linearizability.Illegal {
-			t.Errorf("with whole calls = %v, Porcupine answers %v", whole, got)
-		}
+	if tl.firstConflict(tl.locks[0]) == nil {
+		t.Error("Porcupine finds no conflict")
 	}
 	var page strings.Builder
 	if _, err := WritePage(&page, tl, Options{}, "job"); err != nil || !strings.Contains(page.String(), "held by c") {

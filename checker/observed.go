@@ -14,7 +14,7 @@ func (tl *Timeline) observedOnly() bool { return tl.Header.Opaque || !tl.IsMutex
 // observedLinearizability checks acquires and releases against the hold model. See judgeAnswers for the other results.
 func (tl *Timeline) observedLinearizability(f *findings) Verdict {
 	grants := 0
-	decided := tl.decideHolds(true, func(log *lockLog) bool {
+	decided := tl.decideHolds(func(log *lockLog) bool {
 		grants += len(log.claims)
 		for next, rivals := range tl.conflicts(log.claims) {
 			o := &tl.operations[next.acquire]

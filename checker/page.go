@@ -5,11 +5,12 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"math"
+	"slices"
 	"strings"
 
 	"github.com/anishathalye/porcupine"
 
+	"github.com/picklock-dev/picklock/checker/internal/bounded"
 	"github.com/picklock-dev/picklock/checker/internal/model"
 	"github.com/picklock-dev/picklock/checker/linearizability"
 	"github.com/picklock-dev/picklock/checker/porcupinepage"
@@ -21,26 +22,32 @@ import (
 func WritePage(w io.Writer, tl *Timeline, options Options, lock string) (written bool, err error) {
 	log := tl.locks[tl.byKey[lock]]
 	if tl.observedOnly() {
-		if log.key != lock || tl.porcupineOnHolds(log, true) != linearizability.Illegal {
+		conflict := tl.firstConflict(log)
+		if log.key != lock || conflict == nil {
 			return false, nil
 		}
-		return true, tl.drawHolds(w, log)
+		return tl.drawHolds(w, log, conflict)
 	}
 	window := tl.phrase(log, options, tl.explainedRefusals()).history().Check().Window
 	if window == nil || log.key != lock {
 		return false, nil
 	}
-	model, exhausted := window.Model(linearizability.MaxSteps)
-	_, info := porcupine.CheckOperationsVerbose(model, window.Operations(), 0)
-	if exhausted() { // a page of an unfinished search would blame the wrong call
-		return false, nil
-	}
+	model := window.Model()
 	model.DescribeOperation = func(input, _ any) string { return tl.describe(input.(*linearizability.Step)) }
 	model.DescribeState = func(state any) string {
 		if s := state.(linearizability.State); s.Owner != linearizability.Nobody {
 			return fmt.Sprintf("held by %s, %d deep", tl.name(int(s.Owner)), s.Count)
 		}
 		return "free"
+	}
+	return draw(w, model, window.Operations())
+}
+
+// draw writes the page of a search, if that ends. The page of an unfinished search would blame the wrong call.
+func draw(w io.Writer, model porcupine.Model, operations []porcupine.Operation) (written bool, err error) {
+	result, info := bounded.Explain(model, operations)
+	if result == porcupine.Unknown {
+		return false, nil
 	}
 	var drawn bytes.Buffer
 	if err := porcupine.Visualize(model, info, &drawn); err != nil {
@@ -49,11 +56,19 @@ func WritePage(w io.Writer, tl *Timeline, options Options, lock string) (written
 	return true, porcupinepage.Write(w, drawn.Bytes())
 }
 
-// drawHolds writes the page of the hold model.
-func (tl *Timeline) drawHolds(w io.Writer, log *lockLog) error {
-	budget := math.MaxInt // the same search has ended within the limit
-	model := tl.holdModel(&budget)
-	_, info := porcupine.CheckOperationsVerbose(model, tl.holdOperations(log, true), 0)
+// drawHolds writes the page of the hold model. It has the latest claims up to a conflict, and those that are still open.
+// If that makes too many, their waits are left out.
+func (tl *Timeline) drawHolds(w io.Writer, log *lockLog, conflict *claim) (written bool, err error) {
+	end := 1
+	for &log.claims[end-1] != conflict {
+		end++
+	}
+	recent := max(end-bounded.MaxConcurrent, 0)
+	earlier := slices.DeleteFunc(slices.Clone(log.claims[:recent]), func(c claim) bool {
+		return c.ending != EndsNot && c.end.time <= conflict.start.time
+	})
+	operations := tl.holdOperations(slices.Concat(earlier, log.claims[recent:end]), len(earlier) == 0)
+	model := tl.holdModel()
 	model.DescribeOperation = func(input, _ any) string {
 		step := input.(holdStep)
 		if step.ends {
@@ -68,11 +83,7 @@ func (tl *Timeline) drawHolds(w io.Writer, log *lockLog) error {
 		}
 		return "held by " + cmp.Or(strings.Join(names, ", "), "nobody")
 	}
-	var drawn bytes.Buffer
-	if err := porcupine.Visualize(model, info, &drawn); err != nil {
-		return err
-	}
-	return porcupinepage.Write(w, drawn.Bytes())
+	return draw(w, model, operations)
 }
 
 // describe renders a step in lock words.

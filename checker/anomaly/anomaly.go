@@ -55,6 +55,7 @@ type Report struct {
 	history *history.History
 	calls   *calls
 	permits int
+	servers *serverEvents // read when an overlap first needs them
 }
 
 // Check finds the anomalies of a history.

@@ -50,7 +50,7 @@ type servedWait struct {
 
 // client is what one process believes of one of its holds.
 type client struct {
-	process, slot int
+	process int
 	// call is its latest call of the lock, and acquired the acquire that it has not released yet.
 	call, acquired *history.Event
 	// hold is nil while it does not rely on the lock, and latest is its latest hold.
@@ -75,10 +75,14 @@ type calls struct {
 	contendedUntil time.Duration
 	waits          []Span // for the lock; an acquire that fails with an error does not end one
 	cutShort       bool
+
+	bySlot       map[[2]int]*client // by process and slot
+	contenders   int                // the clients that are in a call or have acquired
+	nextDeadline time.Duration      // no hold has an earlier one
 }
 
 func readCalls(h *history.History) *calls {
-	r := &calls{inFlight: map[int][]write{}, contendedUntil: -1}
+	r := &calls{inFlight: map[int][]write{}, contendedUntil: -1, bySlot: map[[2]int]*client{}, nextDeadline: never}
 	last, ended := instant{}, false
 	for i := range h.Events {
 		e := &h.Events[i]
@@ -97,10 +101,14 @@ func readCalls(h *history.History) *calls {
 		case e.F == history.Crash:
 			r.readCrash(e)
 		case e.ByClient():
-			r.readCall(r.client(e), e)
+			c := r.client(e)
+			r.contenders -= c.contends()
+			r.readCall(c, e)
+			r.contenders += c.contends()
 		}
 	}
 	for _, c := range r.clients {
+		c.askUntil(last.time)
 		c.endHold(instant{math.MaxInt64, last.time})
 		r.endWait(c)
 	}
@@ -110,29 +118,42 @@ func readCalls(h *history.History) *calls {
 }
 
 func (r *calls) client(e *history.Event) *client {
-	i := slices.IndexFunc(r.clients, func(c *client) bool { return c.process == e.Process && c.slot == e.Hold })
-	if i < 0 {
-		i, r.clients = len(r.clients), append(r.clients, &client{process: e.Process, slot: e.Hold})
+	slot := [2]int{e.Process, e.Hold}
+	if r.bySlot[slot] == nil {
+		r.bySlot[slot] = &client{process: e.Process}
+		r.clients = append(r.clients, r.bySlot[slot])
 	}
-	return r.clients[i]
+	return r.bySlot[slot]
+}
+
+// contends is 1 if the client wants or holds the lock, and otherwise 0.
+func (c *client) contends() int {
+	if c.inCall || c.acquired != nil {
+		return 1
+	}
+	return 0
+}
+
+// askUntil extends the client's open call, if it has one.
+func (c *client) askUntil(t time.Duration) {
+	if c.inCall {
+		c.askedUntil, c.waiting[len(c.waiting)-1].until = t, t
+	}
 }
 
 // passTime accounts for the time up to an event.
 func (r *calls) passTime(e *history.Event) {
-	contenders := 0
-	for _, c := range r.clients {
-		if c.deadline != 0 && c.deadline <= e.Time {
-			c.endHold(instant{at(e).order - 1, c.deadline})
-		}
-		if c.inCall {
-			c.askedUntil = e.Time
-			c.waiting[len(c.waiting)-1].until = e.Time
-		}
-		if c.inCall || c.acquired != nil {
-			contenders++
+	if r.nextDeadline <= e.Time {
+		r.nextDeadline = never
+		for _, c := range r.clients {
+			if c.deadline > e.Time {
+				r.nextDeadline = min(r.nextDeadline, c.deadline)
+			} else if c.deadline != 0 {
+				c.endHold(instant{at(e).order - 1, c.deadline})
+			}
 		}
 	}
-	if contenders > 1 && (r.healed == nil || r.healed.F != history.Healed) { // packet loss can outlast the heal
+	if r.contenders > 1 && (r.healed == nil || r.healed.F != history.Healed) { // packet loss can outlast the heal
 		r.contendedUntil = e.Time
 	}
 }
@@ -187,6 +208,7 @@ func (r *calls) endWait(c *client) {
 
 // track follows a call of the lock. served says whether its return ends the client's wait.
 func (c *client) track(e *history.Event, served bool) {
+	c.askUntil(e.Time)
 	c.inCall, c.askedUntil = e.Type == history.Invoke, e.Time
 	switch {
 	case c.inCall:
@@ -208,6 +230,7 @@ func (r *calls) rely(c *client, request, grant *history.Event) {
 		return
 	}
 	c.deadline = grant.Deadline
+	r.nextDeadline = min(r.nextDeadline, cmp.Or(c.deadline, never))
 	if c.hold == nil && (c.deadline == 0 || c.deadline > grant.Time) {
 		c.hold = &hold{call: c.acquired, request: request, grant: grant}
 		c.latest, r.holds = c.hold, append(r.holds, c.hold)
@@ -227,6 +250,8 @@ func (r *calls) readCrash(e *history.Event) {
 				c.hold.crashed, c.hold.deadline = true, c.deadline
 			}
 			c.endHold(at(e))
+			c.askUntil(e.Time)
+			r.contenders -= c.contends()
 			c.acquired, c.waiting, c.inCall = nil, nil, false
 		}
 	}

@@ -3,21 +3,20 @@ package anomaly
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"time"
 )
 
 // illegalOverlap picks, from holds that are not linearizable, the grant that is wrong and the hold that it should have
 // waited for.
 func (r *Report) illegalOverlap(holds []*hold) *Anomaly {
-	servers := readServerEvents(r.history)
+	servers := r.serverEvents()
 	culprit := r.wrongGrant(servers, holds)
 	rivals := holdersAt(holds, culprit)
 	if rivals == nil {
 		return overlapOfLast(holds)
 	}
-	expiry := func(h *hold) time.Duration {
-		return servers.expiryOf(h, servers.decidedAt(h), cmp.Or(h.grant.Lease, r.history.Header.Lease)).Time
-	}
+	expiry := func(h *hold) time.Duration { return r.expiryOf(h, servers.decidedAt(h)).Time }
 	holder := slices.MaxFunc(rivals, func(a, b *hold) int { return cmp.Compare(expiry(a), expiry(b)) })
 	return overlapOfLast([]*hold{holder, culprit})
 }
@@ -34,11 +33,18 @@ func (r *Report) wrongGrant(servers *serverEvents, holds []*hold) *hold {
 	if decided[len(decided)-1] == last {
 		return last
 	}
-	illegal, _ := r.boundedSearch(decided)
-	if illegal == nil || holdersAt(holds, illegal[len(illegal)-1]) == nil {
+	checked := true
+	culprit := decided[sort.Search(len(decided)-1, func(i int) bool {
+		some := slices.Clone(decided[:i+1])
+		slices.SortFunc(some, func(a, b *hold) int { return cmp.Compare(a.grant.Index, b.grant.Index) })
+		illegal, ended := r.searchGrants(some)
+		checked = checked && ended
+		return illegal != nil
+	})]
+	if !checked || holdersAt(holds, culprit) == nil {
 		return last
 	}
-	return illegal[len(illegal)-1]
+	return culprit
 }
 
 // holdersAt lists the holds that were open when another was granted.
@@ -53,8 +59,8 @@ func holdersAt(holds []*hold, granted *hold) (open []*hold) {
 
 // decidedAt is the time of the last write of an acquire. Without one, or in a queue of nodes, only its return is known.
 func (s *serverEvents) decidedAt(h *hold) time.Duration {
-	for _, e := range slices.Backward(s.requests[h.grant.Node]) {
-		if !s.ephemeral && e.Index > h.request.Index && e.Index < h.grant.Index && len(lockKeysOf(e)) > 0 {
+	for _, e := range slices.Backward(s.requestsDuring(h)) {
+		if !s.ephemeral && len(lockKeysOf(e)) > 0 {
 			return e.Time
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -31,6 +32,8 @@ type Expiry struct {
 type serverEvents struct {
 	// requests are those that the servers executed, by the client's machine.
 	requests map[string][]*history.Event
+	// expiries are the ends of sessions among them.
+	expiries map[string][]*history.Event
 	clocks   []history.Clock
 	// servers names the independent servers. A single one has the name "".
 	servers []string
@@ -45,8 +48,18 @@ type grantTime struct {
 	time time.Duration
 }
 
+func (r *Report) serverEvents() *serverEvents {
+	if r.servers == nil {
+		r.servers = readServerEvents(r.history)
+	}
+	return r.servers
+}
+
 func readServerEvents(h *history.History) *serverEvents {
-	s := &serverEvents{requests: map[string][]*history.Event{}, clocks: h.Header.Clocks, known: map[grantTime]Expiry{}}
+	s := &serverEvents{
+		requests: map[string][]*history.Event{}, expiries: map[string][]*history.Event{}, clocks: h.Header.Clocks,
+		known: map[grantTime]Expiry{},
+	}
 	hasSessions, changesNodes := false, false
 	for i := range h.Events {
 		e := withDecodedEffect(h, &h.Events[i])
@@ -54,6 +67,9 @@ func readServerEvents(h *history.History) *serverEvents {
 			continue
 		}
 		s.requests[e.Node] = append(s.requests[e.Node], e)
+		if e.Command == "expire" {
+			s.expiries[e.Node] = append(s.expiries[e.Node], e)
+		}
 		if !slices.Contains(s.servers, e.Server) {
 			s.servers = append(s.servers, e.Server)
 		}
@@ -73,8 +89,21 @@ func lockKeysOf(request *history.Event) []history.KeyState {
 	return slices.DeleteFunc(slices.Clone(request.Effect.Keys), func(k history.KeyState) bool { return k.Aside })
 }
 
+// requestsBefore lists those of a machine before an event.
+func (s *serverEvents) requestsBefore(e *history.Event) []*history.Event {
+	all := s.requests[e.Node]
+	return all[:sort.Search(len(all), func(i int) bool { return all[i].Index >= e.Index })]
+}
+
+// requestsDuring lists those of a holder's machine during its acquire.
+func (s *serverEvents) requestsDuring(h *hold) []*history.Event {
+	all := s.requestsBefore(h.grant)
+	return all[sort.Search(len(all), func(i int) bool { return all[i].Index > h.request.Index }):]
+}
+
 // expiryOf is the expiry of a hold, if the server granted it at a certain time.
-func (s *serverEvents) expiryOf(h *hold, granted, lease time.Duration) Expiry {
+func (r *Report) expiryOf(h *hold, granted time.Duration) Expiry {
+	s, lease := r.serverEvents(), cmp.Or(h.grant.Lease, r.history.Header.Lease)
 	x, known := s.known[grantTime{h, granted}]
 	if known {
 		return x
@@ -94,15 +123,19 @@ func (s *serverEvents) expiryOf(h *hold, granted, lease time.Duration) Expiry {
 // restarts and acquires in a new session. The expiry of its former session then does not end that hold. If the history
 // names no session, any session of the machine counts.
 func (s *serverEvents) sessionExpiry(h *hold, granted time.Duration) time.Duration {
+	expiries := s.expiries[h.grant.Node]
+	if len(expiries) == 0 {
+		return never
+	}
 	var session int64
-	requests := s.requests[h.grant.Node]
-	for _, e := range requests {
-		if e.Index < h.grant.Index && e.Command != "expire" && e.Command != "closeSession" {
-			session = cmp.Or(e.Session, session)
+	for _, e := range slices.Backward(s.requestsBefore(h.grant)) {
+		if e.Session != 0 && e.Command != "expire" && e.Command != "closeSession" {
+			session = e.Session
+			break
 		}
 	}
-	for _, e := range requests {
-		if e.Command == "expire" && e.Time >= granted && (session == 0 || e.Session == session) {
+	for _, e := range expiries {
+		if e.Time >= granted && (session == 0 || e.Session == session) {
 			return e.Time
 		}
 	}
@@ -114,10 +147,7 @@ func (s *serverEvents) sessionExpiry(h *hold, granted time.Duration) time.Durati
 func (s *serverEvents) leaseExpiry(h *hold, granted, lease time.Duration) Expiry {
 	var all []Expiry
 	for _, server := range s.servers {
-		wrote := func(e *history.Event) bool {
-			return e.Server == server && e.Index > h.request.Index && e.Index < h.grant.Index
-		}
-		if slices.ContainsFunc(s.requests[h.grant.Node], wrote) {
+		if slices.ContainsFunc(s.requestsDuring(h), func(e *history.Event) bool { return e.Server == server }) {
 			all = append(all, s.leaseExpiryOn(server, h, granted, lease))
 		}
 	}
@@ -158,10 +188,11 @@ func (s *serverEvents) leaseExpiryBy(
 		}
 	}
 	onRightClock := granted + guaranteed
-	for _, e := range s.requests[h.grant.Node] {
+	requests := s.requests[h.grant.Node]
+	for _, e := range requests[sort.Search(len(requests), func(i int) bool { return requests[i].Time > granted }):] {
 		if e.Time > min(x.Time, h.end.time) {
 			break
-		} else if e.Time <= granted || e.Server != server || renewedUntil(e) == 0 {
+		} else if e.Server != server || renewedUntil(e) == 0 {
 			continue
 		}
 		ttl := min(clock.Span(e.Time, renewedUntil(e)-e.Time), guaranteed)
@@ -185,7 +216,7 @@ func (r *Report) lacksReadings() bool {
 		return e.F == history.FaultApplied && e.Fault != nil && e.Fault.Kind.SetsClock() && !isClient(e.Node)
 	}
 	return r.history.Header.Clocks == nil && slices.ContainsFunc(r.history.Events, changesServerClock) &&
-		!readServerEvents(r.history).ephemeral
+		!r.serverEvents().ephemeral
 }
 
 // renewedUntil is the end of the longest TTL that a request has set on an existing lock key, or 0.

@@ -3,11 +3,13 @@ package anomaly
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/anishathalye/porcupine"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/internal/bounded"
 )
 
 // Linearizability is the second verdict on a history with an overlap. Mutual exclusion asks whether two clients relied
@@ -29,9 +31,6 @@ const (
 	NoReadings Obstacle = "a fault has changed a server's clock, and the history lacks its readings"
 	TooLarge   Obstacle = "too many clients waited at once for this check"
 )
-
-// mostSteps bounds the search, which grows exponentially with the number of clients that wait for several leases.
-const mostSteps = 200_000
 
 // Linearizability has Porcupine check the grants against the model of a lock whose holds can expire.
 func (r *Report) Linearizability() Linearizability {
@@ -61,25 +60,7 @@ func (r *Report) illegalGrants() (holds []*hold, checked bool) {
 	if !r.has(Overlap) || r.obstacle() != "" {
 		return nil, false
 	}
-	return r.boundedSearch(withoutRevived(r.calls.holds))
-}
-
-// boundedSearch is untilFirstIllegal for a lock whose holds can expire. It gives up after mostSteps.
-func (r *Report) boundedSearch(all []*hold) (holds []*hold, checked bool) {
-	model, steps := r.expiringLock(), 0
-	step := model.Step
-	model.Step = func(state, input, output any) (bool, any) {
-		steps++
-		if steps > mostSteps {
-			return false, state
-		}
-		return step(state, input, output)
-	}
-	holds = untilFirstIllegal(model, all)
-	if steps > mostSteps {
-		return nil, false
-	}
-	return holds, true
+	return r.searchGrants(withoutRevived(r.calls.holds))
 }
 
 // withoutRevived leaves out the expired holds that a renewal or a re-acquire has revived, since those are no grants.
@@ -97,10 +78,9 @@ type expiringState struct {
 
 // expiringLock is the sequential specification of a lock whose holds can expire. Say c1 is granted the lock at 1 s, and
 // its hold can expire at 11 s. A grant to c2 at 12 s is legal although c1 still works, and a grant at 2 s is not.
-func (r *Report) expiringLock() porcupine.Model {
-	servers := readServerEvents(r.history)
+func (r *Report) expiringLock(free time.Duration) porcupine.Model {
 	return porcupine.Model{
-		Init: func() any { return expiringState{} },
+		Init: func() any { return expiringState{expiry: Expiry{Time: free}} },
 		Step: func(state, input, _ any) (bool, any) {
 			s, op := state.(expiringState), input.(operation)
 			switch {
@@ -109,8 +89,7 @@ func (r *Report) expiringLock() porcupine.Model {
 				if granted > op.hold.grant.Time {
 					return false, s
 				}
-				lease := cmp.Or(op.hold.grant.Lease, r.history.Header.Lease)
-				return true, expiringState{op.hold, servers.expiryOf(op.hold, granted, lease)}
+				return true, expiringState{op.hold, r.expiryOf(op.hold, granted)}
 			case s.holder == op.hold:
 				return true, expiringState{expiry: Expiry{Time: min(s.expiry.Time, r.freedAt(op.hold))}}
 			}
@@ -129,10 +108,16 @@ func (r *Report) ExpiryIn(overlap Anomaly) (expiry Expiry, found bool) {
 	holds, last := withoutRevived(r.holdsUntil(overlap)), overlap.LastGrant().Index
 	isWrong := illegal != nil && r.illegalOverlap(illegal).LastGrant().Index == last
 	if isWrong {
-		holds = slices.DeleteFunc(illegal, func(h *hold) bool { return h.grant.Index == last })
+		holds = slices.DeleteFunc(slices.Clone(illegal), func(h *hold) bool { return h.grant.Index == last })
 	}
-	model := r.expiringLock()
-	result, info := porcupine.CheckOperationsVerbose(model, operationsOf(holds), 0)
+	since := overlap.Events[0].Index
+	if illegal != nil && !isWrong { // no order goes beyond the violation
+		since = min(since, illegal[len(illegal)-1].grant.Index)
+	}
+	s := r.stretchSince(holds, since)
+	model := r.expiringLock(s.free)
+	_, operations := decide(model, s.holds)
+	result, info := bounded.Explain(model, operations)
 	var expiries []Expiry // of the holds that overlap, in the order in which the lock has granted them
 	state := model.Init()
 	for _, step := range longestLinearization(info) {
@@ -180,10 +165,11 @@ func (r *Report) freedAt(h *hold) time.Duration {
 	if !h.crashed {
 		return h.end.time
 	}
-	next := slices.IndexFunc(r.calls.holds, func(other *hold) bool { return at(other.grant).order > h.end.order })
-	if next < 0 {
+	holds := r.calls.holds
+	next := sort.Search(len(holds), func(i int) bool { return at(holds[i].grant).order > h.end.order })
+	if next == len(holds) {
 		return h.end.time
 	}
-	granted := r.calls.holds[next].grant.Time
+	granted := holds[next].grant.Time
 	return min(granted, cmp.Or(h.deadline, granted))
 }

@@ -3,13 +3,13 @@ package anomaly
 import (
 	"cmp"
 	"slices"
-	"sort"
 	"strings"
 	"time"
 
 	"github.com/anishathalye/porcupine"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/internal/bounded"
 )
 
 // operation is the input of the model: a hold begins or ends.
@@ -57,29 +57,53 @@ func (h *hold) competesWith(other *hold) bool {
 }
 
 // operationsOf has two operations for each hold. It was granted at some time during its acquire, and kept at least
-// until it ended.
-func operationsOf(holds []*hold) (all []porcupine.Operation) {
+// until it ended. A grant that is not movable takes effect at its reply.
+func operationsOf(holds []*hold, movable func(*hold) bool) []porcupine.Operation {
+	all := make([]porcupine.Operation, 0, 2*len(holds))
 	for _, h := range holds {
+		call := h.grant
+		if movable(h) {
+			call = h.request
+		}
 		all = append(all,
-			porcupine.Operation{Input: operation{hold: h}, Call: at(h.request).order, Return: at(h.grant).order},
+			porcupine.Operation{Input: operation{hold: h}, Call: at(call).order, Return: at(h.grant).order},
 			porcupine.Operation{Input: operation{hold: h, release: true}, Call: h.end.order, Return: h.end.order})
 	}
 	return all
 }
 
-// untilFirstIllegal returns the holds up to the first one that Porcupine cannot fit into a legal order, or nil if it
-// fits them all.
-func untilFirstIllegal(model porcupine.Model, holds []*hold) []*hold {
-	illegal := func(last int) bool { return !porcupine.CheckOperations(model, operationsOf(holds[:last+1])) }
-	if !illegal(len(holds) - 1) {
-		return nil
-	}
-	return holds[:sort.Search(len(holds)-1, illegal)+1]
+func always(*hold) bool { return true }
+
+func nobody(*hold) bool { return false }
+
+// inOrder has the operations of some holds one after another, with each grant at its reply.
+func inOrder(holds []*hold) []porcupine.Operation {
+	all := operationsOf(holds, nobody)
+	slices.SortStableFunc(all, func(a, b porcupine.Operation) int { return cmp.Compare(a.Return, b.Return) })
+	return all
 }
 
-// findOverlap finds the first hold that no order of the operations can admit.
+// firstIllegalInOrder is the position of the first hold that Porcupine rejects in the order of the replies, or -1.
+func firstIllegalInOrder(model porcupine.Model, holds []*hold) int {
+	illegal := bounded.FirstIllegal(model, inOrder(holds))
+	if illegal == nil {
+		return -1
+	}
+	return slices.Index(holds, illegal.Input.(operation).hold)
+}
+
+// untilFirstOverlap returns the holds up to the first one that no order of the operations can admit, or nil. Only one
+// order needs a check: a grant that takes effect before its reply makes its hold longer, which admits nothing more.
+func untilFirstOverlap(holds []*hold, permits int) []*hold {
+	last := firstIllegalInOrder(lockModel(permits), holds)
+	if last < 0 {
+		return nil
+	}
+	return holds[:last+1]
+}
+
 func findOverlap(holds []*hold, permits int) *Anomaly {
-	holds = untilFirstIllegal(lockModel(permits), holds)
+	holds = untilFirstOverlap(holds, permits)
 	if holds == nil {
 		return nil
 	}

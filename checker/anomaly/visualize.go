@@ -9,38 +9,57 @@ import (
 	"strings"
 
 	"github.com/anishathalye/porcupine"
+
+	"github.com/picklock-dev/picklock/checker/internal/bounded"
 )
 
 // Visualize writes Porcupine's page of an overlap, up to its grant. The model is the lock whose holds can expire if the
 // history is not linearizable, and otherwise that of mutual exclusion. A row for the server has the deciding expiry.
 func (r *Report) Visualize(w io.Writer) error {
-	model, overlapOf := r.expiringLock(), r.illegalOverlap
-	holds, _ := r.illegalGrants()
-	if holds == nil {
-		model, overlapOf = lockModel(r.permits), overlapOfLast
-		holds = untilFirstIllegal(model, r.calls.holds)
-	}
-	if holds == nil {
+	model, operations, overlap := r.shownOverlap()
+	if overlap == nil {
 		return errors.New("the history has no overlap")
 	}
 	model.DescribeOperation = func(input, _ any) string { return input.(operation).String() }
 	model.DescribeState = describeState
 
 	var processes []int
-	for _, h := range holds {
-		processes = append(processes, h.grant.Process)
+	for _, o := range operations {
+		processes = append(processes, o.Input.(operation).hold.grant.Process)
 	}
 	slices.Sort(processes)
 	processes = slices.Compact(processes)
-	operations := operationsOf(holds)
 	for i := range operations {
 		operations[i].ClientId = slices.Index(processes, operations[i].Input.(operation).hold.grant.Process)
 	}
-	_, info := porcupine.CheckOperationsVerbose(model, operations, 0)
-	if expiry, found := r.ExpiryIn(*overlapOf(holds)); found {
+	result, info := bounded.Explain(model, operations)
+	if result != porcupine.Illegal {
+		return errors.New("the overlap has too many holders to draw")
+	}
+	if expiry, found := r.ExpiryIn(*overlap); found {
 		info.AddAnnotations([]porcupine.Annotation{r.annotationOf(expiry)})
 	}
 	return porcupine.Visualize(model, info, w)
+}
+
+// shownOverlap returns the model that an overlap violates, and the operations that show it.
+func (r *Report) shownOverlap() (porcupine.Model, []porcupine.Operation, *Anomaly) {
+	if holds, _ := r.illegalGrants(); holds != nil {
+		overlap := r.illegalOverlap(holds)
+		s := r.stretchSince(holds, overlap.Events[0].Index)
+		model := r.expiringLock(s.free)
+		_, operations := decide(model, s.holds)
+		return model, operations, overlap
+	}
+	holds := untilFirstOverlap(r.calls.holds, r.permits)
+	if holds == nil {
+		return porcupine.Model{}, nil, nil
+	}
+	// The page has the latest holds, and those that are still open. If that makes too many, their waits are left out.
+	recent := max(len(holds)-bounded.MaxConcurrent, 0)
+	earlier := holdersAt(holds[:recent], holds[len(holds)-1])
+	movable := func(*hold) bool { return earlier == nil }
+	return lockModel(r.permits), operationsOf(slices.Concat(earlier, holds[recent:]), movable), overlapOfLast(holds)
 }
 
 // annotationOf places an expiry before the first event that is not earlier.

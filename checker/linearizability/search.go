@@ -90,6 +90,8 @@ const mostAtOnce = 4096
 
 // Check decides whether there is an order in which the lock object gives all answers.
 func (h *History) Check() Answer {
+	original := h
+	h = h.WithoutLongWaits()
 	s := &search{
 		steps: h.Steps, lock: h.Lock, slotOf: make([]int, len(h.Steps)), ends: make([]int, h.clients()),
 		lapsing: map[int32]bool{}, current: []configuration{{state: Free}},
@@ -111,7 +113,7 @@ func (h *History) Check() Answer {
 				return Answer{Limit: tooManyOrders}
 			}
 			if len(s.current) == 0 {
-				a := Answer{Result: Illegal, Step: x, Window: h.window(s.anchor, x.Return)}
+				a := Answer{Result: Illegal, Step: original.Original(x), Window: h.window(s.anchor, x.Return)}
 				if a.Window.Porcupine() == Legal {
 					return Answer{Limit: disagree}
 				}

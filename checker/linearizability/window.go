@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/anishathalye/porcupine"
+
+	"github.com/picklock-dev/picklock/checker/internal/bounded"
 )
 
 // Window is the last piece of a history, from a point on at which the lock can have been in one state only. It is
@@ -63,27 +65,15 @@ func (h *History) window(from anchor, last int) *Window {
 	return w
 }
 
-// The limits of one check by Porcupine. Unlike a timeout they are the same on every machine.
-const (
-	MaxSteps      = 200_000 // of the model
-	MaxOperations = 10_000  // of one lock; Porcupine's memory grows with their square
-)
-
-// Model is the lock object in Porcupine's terms: the input of an operation is its step. After so many steps none is
-// legal any more, and what Porcupine says means nothing: exhausted tells. Below zero there is no limit.
-func (w *Window) Model(most int) (model porcupine.Model, exhausted func() bool) {
-	tried := 0
+// Model is the lock object in Porcupine's terms: the input of an operation is its step.
+func (w *Window) Model() porcupine.Model {
 	return porcupine.Model{
 		Init: func() any { return w.Start },
 		Step: func(state, input, _ any) (bool, any) {
-			if tried == most {
-				return false, state
-			}
-			tried++
 			next, legal := w.Lock.Take(state.(State), &input.(*Step).Operation)
 			return legal, next
 		},
-	}, func() bool { return tried == most }
+	}
 }
 
 // Operations are the steps in Porcupine's terms. A position is three moments long: a hold that the server ended was
@@ -107,10 +97,10 @@ func (w *Window) Operations() []porcupine.Operation {
 
 // Porcupine is its answer about the whole history, Unknown beyond the limits.
 func (h *History) Porcupine() Result {
-	if len(h.Steps) > MaxOperations {
+	if len(h.Steps) > bounded.MaxOperations {
 		return Unknown
 	}
-	return h.UpTo(math.MaxInt32).Porcupine()
+	return h.WithoutLongWaits().UpTo(math.MaxInt32).Porcupine()
 }
 
 // Porcupine is its answer about the window, Unknown beyond the limits.
@@ -118,16 +108,13 @@ func (h *History) Porcupine() Result {
 // A step that need not happen is taken only where it has an effect, or after a closing operation. Otherwise Porcupine
 // would try every subset of these steps before it rejects a history.
 func (w *Window) Porcupine() Result {
-	closed, tried := State{Owner: Nobody, Count: -1}, 0
+	closed := State{Owner: Nobody, Count: -1}
 	model := porcupine.Model{
 		Init: func() any { return w.Start },
 		Step: func(state, input, _ any) (bool, any) {
 			x, isStep := input.(*Step)
 			if !isStep || state == closed {
 				return true, closed
-			}
-			if tried++; tried > MaxSteps {
-				return false, state
 			}
 			next, legal := w.Lock.Take(state.(State), &x.Operation)
 			if next == state {
@@ -137,13 +124,18 @@ func (w *Window) Porcupine() Result {
 		},
 	}
 	end := 3*int64(w.last) + 6
-	switch {
-	case porcupine.CheckOperations(model, append(w.Operations(), porcupine.Operation{Call: end, Return: end})):
+	return ResultOf(bounded.Check(model, append(w.Operations(), porcupine.Operation{Call: end, Return: end})))
+}
+
+// ResultOf translates Porcupine's result.
+func ResultOf(result porcupine.CheckResult) Result {
+	switch result {
+	case porcupine.Ok:
 		return Legal
-	case tried > MaxSteps:
-		return Unknown
+	case porcupine.Illegal:
+		return Illegal
 	}
-	return Illegal
+	return Unknown
 }
 
 // Disputed reports whether the search found no order and Porcupine did, which is a bug in one of them.

@@ -12,24 +12,44 @@ import (
 // A call of unknown outcome stays pending for ever, and can double the number of configurations. This file has the
 // rules that keep that number small.
 
-// helps reports whether taking a step before it is forced can make another one legal.
-func (s *search) helps(c configuration, slot int) bool {
-	m, x := s.Model, s.pending[slot]
+// helpsIn tells for which steps it can make another one legal to take them before they are forced.
+func (s *search) helpsIn(c configuration) func(slot int) bool {
+	m := s.Model
 	if m.Leased {
-		return s.helpsWithLease(c, slot)
+		return func(slot int) bool { return s.helpsWithLease(c, slot) }
 	}
-	helps := x.Action != linearizability.Acquire || m.Takeover
-	for i, y := range s.pending {
-		same := m.Anonymous || x.Client == y.Client
-		switch {
-		case c.done[i] == '1':
-		case m.Anonymous && i < slot && x.Action == y.Action && max(x.Return, y.Return) == linearizability.None:
-			return false // an earlier call of unknown outcome does the same
-		case y.Action == linearizability.Refuse, y.Action == linearizability.Release && same:
-			helps = true
+	var refuses bool
+	var releasing []int32
+	// Anonymous steps of one kind do the same, so only the one that must return first is tried.
+	var urgent [2 * (Renew + 1)]*linearizability.Step
+	kindOf := func(x *linearizability.Step) linearizability.Action {
+		if x.Lenient {
+			return 2*x.Action + 1
+		}
+		return 2 * x.Action
+	}
+	for slot, x := range s.pending {
+		if c.done[slot] == '1' {
+			continue
+		}
+		refuses = refuses || x.Action == linearizability.Refuse
+		if x.Action == linearizability.Release {
+			releasing = append(releasing, x.Client)
+		}
+		first := urgent[kindOf(x)]
+		if first == nil ||
+			x.Return != linearizability.None && (first.Return == linearizability.None || x.Return < first.Return) {
+			urgent[kindOf(x)] = x
 		}
 	}
-	return helps
+	return func(slot int) bool {
+		x := s.pending[slot]
+		if m.Anonymous && urgent[kindOf(x)] != x {
+			return false
+		}
+		return x.Action != linearizability.Acquire || m.Takeover || refuses || m.Anonymous && len(releasing) > 0 ||
+			slices.Contains(releasing, x.Client)
+	}
 }
 
 func (s *search) helpsWithLease(c configuration, slot int) bool {

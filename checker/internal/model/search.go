@@ -6,6 +6,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"github.com/picklock-dev/picklock/checker/internal/bounded"
 	"github.com/picklock-dev/picklock/checker/linearizability"
 )
 
@@ -31,7 +32,6 @@ const (
 	budgetPerStep     = 1000
 	slotsPerUnit      = 16 // skipping a pending step is that much cheaper than trying it
 	queuePerWidth     = 64
-	maxPorcupineSteps = 200_000
 )
 
 // configuration is a state, and for each pending step whether it has taken effect ('1') or not ('0').
@@ -62,15 +62,28 @@ func (h *History) Check() Answer {
 		return Answer{a.Result, a.Step, State{State: append(a.States, linearizability.Free)[0]}}
 	}
 	// A narrow search finds most linearizations quickly.
-	budget := baseBudget + budgetPerStep*len(h.Steps)
+	shortened, budget := h.withoutLongWaits(), baseBudget+budgetPerStep*len(h.Steps)
 	for _, width := range []int{16, 256, maxConfigurations} {
-		s := search{History: h, budget: budget, width: width}
+		s := search{History: shortened, budget: budget, width: width}
 		answer := s.run()
+		if answer.Step != nil {
+			answer.Step = (&linearizability.History{Steps: h.Steps}).Original(answer.Step)
+		}
 		if answer.Result != linearizability.Unknown || s.budget < 0 {
 			return answer
 		}
 	}
 	return Answer{}
+}
+
+// withoutLongWaits applies to the models in which only its own client can end a hold.
+func (h *History) withoutLongWaits() *History {
+	if m := h.Model; m.Anonymous || m.Takeover || m.Leased {
+		return h
+	}
+	steps := (&linearizability.History{Steps: h.Steps}).WithoutLongWaits().Steps
+	slices.SortStableFunc(steps, func(x, y linearizability.Step) int { return x.Call - y.Call })
+	return &History{h.Model, steps, h.Detail}
 }
 
 func (s *search) run() Answer {
@@ -134,8 +147,9 @@ func (s *search) force(target int) bool {
 			s.current = append(s.current, configuration{c.state, c.done[:target] + c.done[target+1:]})
 			continue
 		}
+		helps := s.helpsIn(c)
 		for slot, x := range s.pending {
-			if c.done[slot] == '1' || slot != target && !s.helps(c, slot) {
+			if c.done[slot] == '1' || slot != target && !helps(slot) {
 				continue
 			}
 			if slot != target && len(queue) > queuePerWidth*s.width {
@@ -176,7 +190,7 @@ func (h *History) Porcupine(
 	tried, lifted := 0, false
 	m.Init = func() []any { return []any{free} }
 	m.Step = func(state, input, _ any) (states []any) {
-		if tried++; tried > maxPorcupineSteps && !lifted {
+		if tried++; tried > bounded.MaxSteps && !lifted {
 			return nil
 		}
 		x := input.(*linearizability.Step)
@@ -188,6 +202,6 @@ func (h *History) Porcupine(
 	window := (&linearizability.History{Steps: h.Steps}).UpTo(last)
 	return m, window.Operations(), func() bool {
 		lifted = true
-		return tried > maxPorcupineSteps
+		return tried > bounded.MaxSteps
 	}
 }

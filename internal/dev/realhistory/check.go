@@ -49,19 +49,26 @@ func lockNames(events []history.Event) (names []string) {
 	return names
 }
 
-// tokensRise asks Porcupine whether the grants of a lock are linearizable as draws from a rising counter.
+// tokensRise asks Porcupine whether the grants of a lock are linearizable as draws from a rising counter. Only
+// the lowest token that is left can come next, which bounds the search to one order.
 func tokensRise(events []history.Event) bool {
 	calls := map[int]int64{}
 	var grants []porcupine.Operation
+	var tokens []int64
 	for _, e := range events {
 		if e.Type == history.Invoke {
 			calls[e.Process] = e.Index
 		} else if e.Type == history.OK && e.F == history.Acquire && e.Token != 0 {
 			grants = append(grants, porcupine.Operation{Call: calls[e.Process], Return: e.Index, Output: e.Token})
+			tokens = append(tokens, e.Token)
 		}
 	}
+	slices.Sort(tokens)
 	return porcupine.CheckOperations(porcupine.Model{
-		Init: func() any { return int64(0) },
-		Step: func(last, _, token any) (bool, any) { return token.(int64) > last.(int64), token },
+		Init: func() any { return 0 },
+		Step: func(state, _, token any) (bool, any) {
+			drawn := state.(int)
+			return token == tokens[drawn] && (drawn == 0 || tokens[drawn] > tokens[drawn-1]), drawn + 1
+		},
 	}, grants)
 }
