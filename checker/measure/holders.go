@@ -14,20 +14,20 @@ func (r *Run) mostHolders() (most int) {
 	if r.Header.HasTableResults() {
 		return anomaly.OverlapsIn(r.History).MostHolders
 	}
-	for _, lock := range r.Locks() {
-		var active []checker.Claim
-		for _, h := range cmp.Or(r.measured, r.Timeline).Claims() { // by their start
-			if h.Lock != lock || h.End <= h.Start {
-				continue
-			}
-			active = slices.DeleteFunc(active, func(other checker.Claim) bool { return other.End <= h.Start })
-			if len(active) > 0 && r.Conflicts(h, active) {
-				for key := range strings.SplitSeq(h.Keys, " ") {
-					most = max(most, 1+holdersOf(key, active))
-				}
-			}
-			active = append(active, h)
+	var active []checker.Claim
+	for _, h := range cmp.Or(r.measured, r.Timeline).Claims() { // by their lock and start
+		if h.End <= h.Start {
+			continue
 		}
+		active = slices.DeleteFunc(active, func(other checker.Claim) bool {
+			return other.Lock != h.Lock || other.End <= h.Start
+		})
+		if len(active) > 0 && r.Conflicts(h, active) {
+			for key := range strings.SplitSeq(h.Keys, " ") {
+				most = max(most, 1+holdersOf(key, active))
+			}
+		}
+		active = append(active, h)
 	}
 	return most
 }
