@@ -98,7 +98,7 @@ func fuzz(f *testing.F, format foreign.Format, seeds ...string) {
 		if len(r.Events) == 0 {
 			return // only picklock's format can be empty
 		}
-		register.Linearizable(&r.History, r.Object, 1000)
+		(register.Model{}).Linearizable(&r.History, r.Object, 1000)
 		for name, write := range writers {
 			var b bytes.Buffer
 			if err := write(&b, &r.History); err != nil {

@@ -2,6 +2,7 @@ package foreign
 
 import (
 	"bufio"
+	"math/big"
 	"regexp"
 	"strconv"
 	"strings"
@@ -191,11 +192,18 @@ func (r *ednReader) scalar() value {
 	case digits == "" || digits[0] < '0' || digits[0] > '9':
 		return value{kind: symbol, text: name}
 	}
+	if !r.json && ednHexadecimal.MatchString(name) {
+		n, _ := new(big.Int).SetString(name, 0)
+		return value{kind: number, text: n.String()}
+	}
 	if !ednNumber.MatchString(name) {
 		r.fail("%q is not a number", name)
 	}
 	return value{kind: number, text: name}
 }
+
+// ednHexadecimal is not in EDN, but Clojure reads it, and prints it in each #object.
+var ednHexadecimal = regexp.MustCompile(`^[+-]?0[xX][0-9a-fA-F]{1,32}$`)
 
 // ednNumber matches an integer, a decimal or a ratio.
 var ednNumber = regexp.MustCompile(`^[+-]?(0|[1-9][0-9]*)(N|/[1-9][0-9]*|([.][0-9]*)?([eE][+-]?[0-9]+)?M?)$`)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/visible"
@@ -26,7 +27,7 @@ type entry struct {
 }
 
 // newEntry reads the known fields of an operation. Test suites add others, which are ignored.
-func newEntry(v *value, line int) (*entry, error) {
+func newEntry(v *value, line int, unit time.Duration) (*entry, error) {
 	e := &entry{line: line, value: &value{}}
 	if v.kind != object {
 		return nil, e.fault("want an operation, which is a map, found %q", visible.Short(v.plain()))
@@ -44,7 +45,7 @@ func newEntry(v *value, line int) (*entry, error) {
 			return nil, e.fault("%.60q appears twice", key.text)
 		}
 		seen[key.text] = true
-		if want := e.set(key.text, member); want != "" {
+		if want := e.set(key.text, member, unit); want != "" {
 			return nil, e.fault("%s: want %s, found %q", key.text, want, visible.Short(member.plain()))
 		}
 	}
@@ -68,7 +69,10 @@ func (e *entry) fault(format string, args ...any) error {
 }
 
 // set stores one field. If the value does not fit, it says what it should be.
-func (e *entry) set(name string, v *value) (want string) {
+func (e *entry) set(name string, v *value, unit time.Duration) (want string) {
+	if (name == "index" || name == "time") && v.kind == number && v.text == "-1" { // Jepsen's word for none
+		return ""
+	}
 	switch name {
 	case "process":
 		return e.setProcess(v)
@@ -95,7 +99,7 @@ func (e *entry) set(name string, v *value) (want string) {
 	}
 	field := eventField(&e.Event, name)
 	if field.IsValid() {
-		want = readField(field, v)
+		want = readField(field, v, unit)
 	}
 	// A test suite may use the name of one of our newer fields for something else.
 	if !field.IsValid() || want != "" && !slices.Contains(baseColumns, name) {

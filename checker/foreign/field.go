@@ -42,16 +42,20 @@ func eventField(e *history.Event, name string) reflect.Value {
 }
 
 // readField stores v in a field. If v does not fit, it leaves the field alone and says what it should be.
-func readField(field reflect.Value, v *value) (want string) {
+func readField(field reflect.Value, v *value, unit time.Duration) (want string) {
 	switch {
 	case v.kind == null:
 	case field.Kind() == reflect.String:
 		field.SetString(v.name())
+	case field.Type() == reflect.TypeFor[time.Duration]():
+		d, want := v.duration(unit)
+		if want != "" {
+			return want
+		}
+		field.SetInt(int64(d))
 	case field.CanInt():
 		n, whole := v.integer()
-		if !whole && field.Type() == reflect.TypeFor[time.Duration]() {
-			return "nanoseconds as a whole number"
-		} else if !whole {
+		if !whole {
 			return "a whole number of 64 bits"
 		}
 		field.SetInt(n)
@@ -62,7 +66,7 @@ func readField(field reflect.Value, v *value) (want string) {
 		field.SetBool(v.text == "true")
 	case field.Type() == reflect.TypeFor[*bool]():
 		read := new(bool)
-		if want = readField(reflect.ValueOf(read).Elem(), v); want != "" {
+		if want = readField(reflect.ValueOf(read).Elem(), v, 0); want != "" {
 			return want
 		}
 		field.Set(reflect.ValueOf(read))
@@ -83,7 +87,7 @@ func readField(field reflect.Value, v *value) (want string) {
 func readStruct(pointer reflect.Value, v *value) (want string) {
 	read, names, known := reflect.New(pointer.Type().Elem()), fieldsOf(pointer.Type().Elem()), 0
 	for i, name := range names {
-		if member := v.member(name); member != nil && readField(read.Elem().Field(i), member) == "" {
+		if member := v.member(name); member != nil && readField(read.Elem().Field(i), member, 0) == "" {
 			known++
 		}
 	}

@@ -56,7 +56,10 @@ type Recording struct {
 const sniffed = 1 << 16
 
 // Read reads and validates a history.
-func Read(r io.Reader, format Format) (recording *Recording, err error) {
+func Read(r io.Reader, format Format) (*Recording, error) { return ReadInUnit(r, format, 0) }
+
+// ReadInUnit is Read for another tool's file with a certain unit of time. Zero stands for nanoseconds.
+func ReadInUnit(r io.Reader, format Format, unit time.Duration) (recording *Recording, err error) {
 	in := bufio.NewReaderSize(textfile.NewReader(r), sniffed)
 	if format == Auto || format == "" {
 		format, err = sniff(in)
@@ -67,13 +70,18 @@ func Read(r io.Reader, format Format) (recording *Recording, err error) {
 		return nil, err
 	}
 	imported := newImporter(format)
+	imported.unit = unit
 	switch format {
 	case Picklock:
 		h, err := history.Decode(in)
 		if err != nil {
 			return nil, err
 		}
-		return readPicklock(h)
+		recording, err = readPicklock(h)
+		if err == nil {
+			recording.timeUnit = unit
+		}
+		return recording, err
 	case JepsenLog:
 		err = readLog(in, imported.add)
 	default:

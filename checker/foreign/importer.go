@@ -22,6 +22,7 @@ const step = time.Millisecond
 // importer builds a history from a file's operations.
 type importer struct {
 	format  Format
+	unit    time.Duration // of its times; 0 = not given
 	limit   int
 	entries []*entry
 	calls   map[int]*entry  // open calls by process
@@ -94,7 +95,7 @@ func resemblesTime(key string) bool {
 }
 
 func (m *importer) add(v *value, line int) error {
-	e, err := newEntry(v, line)
+	e, err := newEntry(v, line, m.unit)
 	if err != nil {
 		return err
 	}
@@ -150,7 +151,7 @@ func (m *importer) ordered(e *entry) error {
 		m.index = e.Index
 	}
 	if e.Time < 0 {
-		return e.fault("time %d: want 0 or more", e.Time)
+		return e.fault("time %s: want 0 or more", m.written(e.Time))
 	}
 	return nil
 }
@@ -199,8 +200,8 @@ func (m *importer) client(e *entry) error {
 	case call.F != e.F:
 		return e.fault("process %d returns %s but called %s in line %d", e.Process, e.F, call.F, call.line)
 	case e.timed && e.Time < call.Time:
-		return e.fault("process %d returns %s at time %d, before the call of line %d at %d", e.Process, e.F, e.Time,
-			call.line, call.Time)
+		return e.fault("process %d returns %s at time %s, before the call of line %d at %s", e.Process, e.F,
+			m.written(e.Time), call.line, m.written(call.Time))
 	case e.Key != "" && e.Key != call.Key:
 		return e.otherKey(call)
 	}
@@ -278,7 +279,7 @@ func (m *importer) recording() (*Recording, error) {
 	}
 	m.entries = nil
 	r := newRecording(h, m.format, m.assumed)
-	r.origins = origins
+	r.origins, r.timeUnit = origins, m.unit
 	r.redeemReceipts()
 	return r, h.Validate()
 }
@@ -298,13 +299,17 @@ func (m *importer) sort() error {
 		last := make(map[int]*entry)
 		for _, e := range m.entries {
 			if before := last[e.Process]; e.Process >= 0 && before != nil && e.Time < before.Time {
-				return e.fault("process %d is at time %d, and was at %d in line %d", e.Process, e.Time, before.Time, before.line)
+				return e.fault("process %d is at time %s, and was at %s in line %d", e.Process, m.written(e.Time),
+					m.written(before.Time), before.line)
 			}
 			last[e.Process] = e
 		}
 		slices.SortStableFunc(m.entries, earlier)
 		numbered = false
 		m.assume("events were sorted by time and renumbered")
+	}
+	if !m.entries[0].indexed && orderTies(m.entries) {
+		m.assume(`events of one time are concurrent, and were renumbered; an "index" keeps them in order`)
 	}
 	if !numbered || !m.dense() {
 		m.number()

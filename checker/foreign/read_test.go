@@ -28,7 +28,7 @@ func TestRead(t *testing.T) {
 			case err != nil:
 				return err.Error() + "\n"
 			case d.Cmd == "judge":
-				return register.Linearizable(&r.History, r.Object, 0).String() + "\n"
+				return (register.Model{}).Linearizable(&r.History, r.Object, 0).String() + "\n"
 			default:
 				return show(t, r)
 			}

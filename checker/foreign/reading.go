@@ -19,6 +19,8 @@ type Reading struct {
 	// AnyoneReleases says that the model lets a process release another's hold.
 	AnyoneReleases bool
 	Reentrant      bool
+	// Initial is the value with which each register begins, and NilRead what a read of nil says.
+	Initial, NilRead string
 
 	// These stand for the answers to questions that have no field above.
 	joinsProcesses  bool       // as with --client owner or worker, except for premature releases
@@ -57,6 +59,11 @@ type interpretation struct {
 
 // Interpret returns the recording as it is under a reading, and the questions that the reading leaves open.
 func (r *Recording) Interpret(reading Reading) (*Recording, []Question, error) {
+	if r.Object == Register {
+		in := &interpretation{Recording: r, Reading: reading}
+		in.askAboutRegister()
+		return r, in.questions, nil
+	}
 	if r.Object != Lock {
 		return r, nil, nil
 	}

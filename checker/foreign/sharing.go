@@ -15,8 +15,8 @@ import (
 type sharing struct {
 	forOthers []*call // the renewals and releases of another's hold, except those that failed or were premature
 	premature []*call
-	// doubtful counts the premature releases for which the only evidence is a release after a failed acquire. That may
-	// be a cleanup, as in a finally block, and not the end of the earlier hold.
+	// doubtful counts the premature releases for which the only evidence is a release after an acquire that failed,
+	// or whose outcome is unknown. That may be a cleanup, as in a finally block, and not the end of the earlier hold.
 	doubtful int
 	// toldApart says that the lock has refused one process what it allows the holder: a re-entry or a release.
 	toldApart bool
@@ -72,7 +72,7 @@ func (in *interpretation) findSharing(g grouping) (found sharing) {
 		case c.F == history.Release && caller.releasedBy != nil && !caller.retrying && !h.isGranted():
 			found.premature = append(found.premature, caller.releasedBy)
 			isPremature[caller.releasedBy], caller.releasedBy = true, nil
-			if caller.refused {
+			if caller.refused || len(h.holders) > 0 {
 				found.doubtful++
 			}
 			return

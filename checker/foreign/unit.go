@@ -3,10 +3,10 @@ package foreign
 import (
 	"errors"
 	"fmt"
-	"math"
-	"reflect"
 	"strings"
 	"time"
+
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // ParseTimeUnit reads the name of a unit of time.
@@ -20,33 +20,43 @@ func ParseTimeUnit(name string) (time.Duration, error) {
 	return 0, fmt.Errorf("unknown unit %q: want ns, us, ms or s", name)
 }
 
-// SetTimeUnit converts the times and durations of the events, which were read as nanoseconds. With a unit of zero it
-// notes that assumption and the resulting span, by which a wrong unit shows.
-func (r *Recording) SetTimeUnit(unit time.Duration) error {
-	unknown := r.Format != Picklock && !r.Assumed.Has(NoTimes)
+// NoteTimeUnit refuses a unit that cannot apply to the file. Without one, it notes the assumption of nanoseconds and the
+// resulting span, by which a wrong unit shows.
+func (r *Recording) NoteTimeUnit() error {
+	hasTimes := r.Format != Picklock && !r.Assumed.Has(NoTimes)
 	switch {
-	case unit == 0 && unknown:
+	case r.timeUnit == 0 && hasTimes:
 		span := r.Events[len(r.Events)-1].Time - r.Events[0].Time
 		r.remark(fmt.Sprintf("times are nanoseconds, so the history spans %v; --time-unit changes that", span))
-		return nil
-	case unit == 0:
-		return nil
+	case r.timeUnit == 0:
 	case r.Format == Picklock:
 		return errors.New("picklock's format is always in nanoseconds")
-	case !unknown:
+	case !hasTimes:
 		return errors.New(`no operation has the key "time"`)
 	}
-	r.timeUnit = unit
-	for i := range r.Events {
-		for _, field := range reflect.ValueOf(&r.Events[i]).Elem().Fields() {
-			if field.Type() != reflect.TypeFor[time.Duration]() {
-				continue
-			}
-			if n, most := field.Int(), math.MaxInt64/int64(unit); n > most || n < -most {
-				return fmt.Errorf("%d times %v is more than 292 years: want a smaller unit", n, unit)
-			}
-			field.SetInt(field.Int() * int64(unit))
-		}
-	}
 	return nil
+}
+
+// duration reads a number in a unit, which can have a fraction unless it is nanoseconds. If v is no such number, it
+// says what it should be.
+func (v *value) duration(unit time.Duration) (d time.Duration, want string) {
+	if unit <= time.Nanosecond {
+		n, whole := v.integer()
+		if !whole {
+			return 0, "nanoseconds as a whole number, or check's --time-unit"
+		}
+		return time.Duration(n), ""
+	}
+	n, fits := quantity.Scaled(strings.TrimRight(v.text, "NM"), int64(unit))
+	if v.kind != number || !fits {
+		return 0, fmt.Sprintf("a number of %v that makes at most 292 years", unit)
+	}
+	return time.Duration(n), ""
+}
+
+// written is a time as the file has it.
+func (m *importer) written(t time.Duration) string {
+	unit := max(m.unit, time.Nanosecond)
+	fraction := fmt.Sprintf(".%09d", (t%unit).Abs()*(time.Second/unit))
+	return fmt.Sprintf("%d%s", t/unit, strings.TrimRight(strings.TrimRight(fraction, "0"), "."))
 }

@@ -29,6 +29,8 @@ type Checker struct {
 	checker.Options
 	Model  checker.Model
 	Object foreign.Object
+	// Register is the model of an object that is no lock.
+	Register register.Model
 	// UnrecordedFaults says that the history's recorder may have left out its faults.
 	UnrecordedFaults bool
 }
@@ -75,7 +77,7 @@ func (c Checker) checkRegister(h *history.History) (verdicts []checker.Verdict) 
 	for _, p := range c.Properties {
 		v := checker.Verdict{Property: p, Result: checker.Unknown, Why: "it applies to locks, not to a " + string(c.Object)}
 		if p == checker.Linearizability {
-			v = register.Linearizable(h, c.Object, 0)
+			v = c.Register.Linearizable(h, c.Object, 0)
 		}
 		verdicts = append(verdicts, v)
 	}

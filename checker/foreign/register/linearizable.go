@@ -25,8 +25,14 @@ const (
 // DefaultSteps is the search budget per key.
 const DefaultSteps = 1 << 20
 
+// Model has what the tools' models of a register disagree on. The zero value is Porcupine's.
+type Model struct {
+	Initial      string // of each key; "" for none
+	NilIsUnknown bool   // a read of nil is always legal
+}
+
 // Linearizable checks a history within a budget of steps per key. Zero means DefaultSteps.
-func Linearizable(h *history.History, object foreign.Object, steps int) checker.Verdict {
+func (m Model) Linearizable(h *history.History, object foreign.Object, steps int) checker.Verdict {
 	v := checker.Verdict{Property: checker.Linearizability, Result: checker.Unknown}
 	if steps <= 0 {
 		steps = DefaultSteps
@@ -35,7 +41,7 @@ func Linearizable(h *history.History, object foreign.Object, steps int) checker.
 		v.GaveUp, v.Why = true, "the history is not well-formed: "+err.Error()
 		return v
 	}
-	parts, err := divide(h, object)
+	parts, err := m.divide(h, object)
 	if err != nil {
 		v.GaveUp, v.Why = true, err.Error()
 		return v
@@ -86,17 +92,17 @@ type call struct {
 
 // part is the history of one key.
 type part struct {
-	key   string
-	calls []call
+	key, initial string
+	calls        []call
 }
 
 // divide partitions a history by key. It drops calls that had no effect and observed nothing.
-func divide(h *history.History, object foreign.Object) ([]*part, error) {
+func (m Model) divide(h *history.History, object foreign.Object) ([]*part, error) {
 	byKey := make(map[string]*part)
 	open := make(map[int]call)
 	keep := func(key string, c call) {
 		if byKey[key] == nil {
-			byKey[key] = &part{key: key}
+			byKey[key] = &part{key: key, initial: m.Initial}
 		}
 		byKey[key].calls = append(byKey[key].calls, c)
 	}
@@ -124,6 +130,9 @@ func divide(h *history.History, object foreign.Object) ([]*part, error) {
 		}
 		c.answer = e.Value
 		if e.Type == history.Fail && (c.f != cas || e.Inconclusive) {
+			continue
+		}
+		if m.NilIsUnknown && c.f == read && c.answer == "" {
 			continue
 		}
 		keep(e.Key, c)
@@ -220,7 +229,7 @@ const KindUnexplained = "unexplained-answer"
 
 // until returns the prefix up to a position. Calls that had not returned by then have an unknown outcome.
 func (p *part) until(position int) *part {
-	shorter := &part{key: p.key}
+	shorter := &part{key: p.key, initial: p.initial}
 	for _, c := range p.calls {
 		if c.from > position {
 			break

@@ -65,7 +65,7 @@ func TestPorcupineHistories(t *testing.T) {
 		if r.Format != foreign.JepsenLog || r.Object != foreign.Register {
 			t.Errorf("etcd_%03d is read as %s, %s", n, r.Format, r.Object)
 		}
-		if v := register.Linearizable(&r.History, r.Object, 0); v.Result != want {
+		if v := (register.Model{}).Linearizable(&r.History, r.Object, 0); v.Result != want {
 			t.Errorf("etcd_%03d: got %s, want %s", n, v, want)
 		}
 	}
@@ -80,7 +80,7 @@ func TestPorcupineHistories(t *testing.T) {
 		if r.Format != foreign.EDN || r.Object != foreign.KeyValue {
 			t.Errorf("%s is read as %s, %s", name, r.Format, r.Object)
 		}
-		if v := register.Linearizable(&r.History, r.Object, 0); v.Result != want {
+		if v := (register.Model{}).Linearizable(&r.History, r.Object, 0); v.Result != want {
 			t.Errorf("%s: got %s, want %s", name, v, want)
 		}
 	}
@@ -90,7 +90,7 @@ func TestLinearizableAgainstPorcupine(t *testing.T) {
 	legal, illegal := 0, 0
 	rapid.Check(t, func(t *rapid.T) {
 		h := drawRegister(t)
-		got := register.Linearizable(h, foreign.Register, 0).Result
+		got := (register.Model{}).Linearizable(h, foreign.Register, 0).Result
 		want := checker.Violated
 		if porcupine.CheckEvents(registerModel, registerEvents(h)) {
 			want = checker.Holds

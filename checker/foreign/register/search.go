@@ -43,7 +43,7 @@ func (p *part) judge(limit int) checker.Result {
 	}
 	s.done, s.used = make([]bool, len(s.known)), make([]int, len(s.classes))
 	switch {
-	case s.explain("", false):
+	case s.explain(p.initial, false):
 		return checker.Holds
 	case s.steps > s.limit:
 		return checker.Unknown

@@ -103,6 +103,17 @@ func Whole(text string) (int64, bool) {
 	return n.Num().Int64(), n.IsInt() && n.Num().IsInt64()
 }
 
+// Scaled multiplies a decimal number by a factor without a rounding error, and cuts off the fraction of the product.
+func Scaled(text string, factor int64) (int64, bool) {
+	if !shortNumber.MatchString(text) {
+		return 0, false
+	}
+	n, _ := new(big.Rat).SetString(text)
+	product := new(big.Int).Mul(n.Num(), big.NewInt(factor))
+	product.Quo(product, n.Denom())
+	return product.Int64(), product.IsInt64()
+}
+
 // ParseTime reads an RFC 3339 time. It also accepts a space for the T and an offset without a colon.
 func ParseTime(text string) (time.Time, error) {
 	text = strings.Replace(text, " ", "T", 1)

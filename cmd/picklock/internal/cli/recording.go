@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -34,7 +35,9 @@ func historyPath(name string) string {
 }
 
 // ReadRecording reads a history from a file, a run's directory or "-". It also returns a name for messages.
-func ReadRecording(stdin io.Reader, name string, format foreign.Format) (*foreign.Recording, string, error) {
+func ReadRecording(
+	stdin io.Reader, name string, format foreign.Format, unit time.Duration,
+) (*foreign.Recording, string, error) {
 	in := textfile.Limit(stdin, textfile.MaxHistory())
 	if name == "-" {
 		name = "standard input"
@@ -47,7 +50,7 @@ func ReadRecording(stdin io.Reader, name string, format foreign.Format) (*foreig
 		defer file.Close()
 		in = file
 	}
-	recording, err := foreign.Read(in, format)
+	recording, err := foreign.ReadInUnit(in, format, unit)
 	if err != nil {
 		return nil, "", fmt.Errorf("%s: %w", name, err)
 	}
@@ -59,7 +62,7 @@ func ReadRun(cmd *cobra.Command, source string) (*reports.Run, error) {
 	if historyPath(source) != source {
 		return reports.ReadRun(source)
 	}
-	r, name, err := ReadRecording(cmd.InOrStdin(), source, foreign.Auto)
+	r, name, err := ReadRecording(cmd.InOrStdin(), source, foreign.Auto, 0)
 	if err != nil {
 		return nil, err
 	}

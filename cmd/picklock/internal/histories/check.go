@@ -71,6 +71,9 @@ Exit codes, the first that applies to any file:
 		"`unit` that holds a lock: process, owner, or worker for Jepsen's renumbered processes")
 	flags.StringVar(&c.reading.Renewal, "renewal", "",
 		"`holds` that a renewal extends: own, session (all of its client's) or holder (anyone's)")
+	flags.StringVar(&c.reading.Initial, "initial", "", "`value` with which a register begins, or nil")
+	flags.StringVar(&c.reading.NilRead, "nil-read", "",
+		"`meaning` of a register's read of nil: empty, or unknown as in Knossos")
 	flags.StringVar(&c.output, "result-format", "text", "`format` of the result: text, or json with a line per file")
 	flags.StringVar(&c.trim, "trim", "", "write the events that show the first violation to this `file`")
 	flags.StringVar(&c.page, "page", "", "write Porcupine's visualization to this HTML `file`")
@@ -168,16 +171,19 @@ func worseCheck(a, b int) int {
 
 // check reads and checks one file.
 func (c *checkCommand) check(stdin io.Reader, name string) (*checked, error) {
-	r, name, err := cli.ReadRecording(stdin, name, c.format)
+	r, name, err := cli.ReadRecording(stdin, name, c.format, c.unit)
 	if err != nil {
 		return nil, err
 	}
-	if err := r.SetTimeUnit(c.unit); err != nil {
+	if err := r.NoteTimeUnit(); err != nil {
 		return nil, fmt.Errorf("%s: --time-unit: %w", name, err)
 	}
 	with := c.Checker
 	if with.Object = cmp.Or(c.Object, r.Object); with.Object != foreign.Lock && (c.trim != "" || c.page != "") {
 		return nil, cli.Usage("--trim and --page are only for locks, and %s is the history of a %s", name, with.Object)
+	}
+	if with.Object == foreign.Lock && c.reading.Initial+c.reading.NilRead != "" {
+		return nil, cli.Usage("--initial and --nil-read are not for locks, and %s is the history of one", name)
 	}
 	if r.Header.ServerOnly && with.Properties == nil {
 		with.Properties = checker.ServerProperties()

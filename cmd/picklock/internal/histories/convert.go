@@ -50,7 +50,7 @@ func (c *convertCommand) run(cmd *cobra.Command, args []string) error {
 		return cli.Usage("--to %q: want picklock, edn, json or csv", c.to)
 	}
 	r, err := cli.UntilInterrupted(cmd.Context(), func() (*foreign.Recording, error) {
-		r, _, err := cli.ReadRecording(cmd.InOrStdin(), args[0], c.format)
+		r, _, err := cli.ReadRecording(cmd.InOrStdin(), args[0], c.format, 0)
 		return r, err
 	})
 	if err != nil {

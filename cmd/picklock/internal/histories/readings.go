@@ -34,6 +34,10 @@ func (c *checkCommand) parseReading() error {
 	if !slices.Contains([]string{"", foreign.RenewsOwn, foreign.RenewsSession, foreign.RenewsHolder}, r.Renewal) {
 		return cli.Usage("--renewal %q: want own, session or holder", r.Renewal)
 	}
+	r.NilRead = strings.ToLower(r.NilRead)
+	if !slices.Contains([]string{"", foreign.NilIsEmpty, foreign.NilIsUnknown}, r.NilRead) {
+		return cli.Usage("--nil-read %q: want empty or unknown", r.NilRead)
+	}
 	return nil
 }
 
@@ -50,6 +54,10 @@ func (c *checkCommand) checkReadings(name string, file *foreign.Recording, with 
 		}
 		with := with
 		with.Guarantees.Leased = with.Guarantees.Leased || r.Assumed.Has(foreign.DerivedDeadlines)
+		with.Register.NilIsUnknown = reading.NilRead == foreign.NilIsUnknown
+		if reading.Initial != foreign.Nil {
+			with.Register.Initial = reading.Initial
+		}
 		result := newChecked(name, file, r, with)
 		if c.Guarantees.Fenced {
 			result.requireTokens(r.MissingToken(reading.Reentrant))
