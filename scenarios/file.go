@@ -237,14 +237,16 @@ func choice[T comparable](name string, field func(*Scenario) *T, values ...T) ke
 
 // number is a key with a whole number. One that is usually below the least has to be there.
 func number(name string, field func(*Scenario) *int, usual, least, most int) key {
-	return scalar(name, func(s *Scenario, text string) (err error) {
+	return scalar(name, func(s *Scenario, text string) error {
 		if text == "" && usual >= least {
 			*field(s) = usual
 			return nil
 		}
-		if *field(s), err = strconv.Atoi(text); err != nil || *field(s) < least || *field(s) > most {
+		n, whole := quantity.Whole(strings.ReplaceAll(text, "_", ""))
+		if !whole || n < int64(least) || n > int64(most) {
 			return fmt.Errorf("%s %q: want a number from %d to %d", name, text, least, most)
 		}
+		*field(s) = int(n)
 		return nil
 	}, func(s *Scenario) string {
 		if *field(s) == usual {
@@ -359,6 +361,9 @@ func readFaults(s *Scenario, value document.Value) ([]faults.Template, error) {
 	if err := value.Decode(&lines); err != nil {
 		return nil, err
 	}
+	if err := s.checkRoomForFaults(len(lines)); err != nil {
+		return nil, err
+	}
 	texts := make([]string, len(lines))
 	for i, line := range lines {
 		texts[i] = s.inUnits(line.Value)
@@ -380,6 +385,9 @@ func readFaults(s *Scenario, value document.Value) ([]faults.Template, error) {
 	if err == nil {
 		all, err = s.expandServers(all)
 	}
+	if err == nil {
+		err = s.checkRoomForFaults(len(all))
+	}
 	for _, t := range all {
 		fault := t.Low()
 		if err == nil {
@@ -390,6 +398,21 @@ func readFaults(s *Scenario, value document.Value) ([]faults.Template, error) {
 		}
 	}
 	return all, err
+}
+
+// mostFaults bounds the faults of a scenario, together with those that it gives to single locks.
+const mostFaults = 10_000
+
+func (s *Scenario) checkRoomForFaults(further int) error {
+	n := len(s.Faults) + further
+	for _, e := range s.Implementations {
+		n += len(e.Faults)
+	}
+	if n > mostFaults {
+		return fmt.Errorf("faults: a scenario can have %d lines of them, with those of its locks; use fewer, or several "+
+			"scenarios", mostFaults)
+	}
+	return nil
 }
 
 // checkFailover reports why a server cannot fail over, or not like that.

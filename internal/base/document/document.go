@@ -31,9 +31,11 @@ func (t *Text) UnmarshalYAML(node ast.Node) error {
 		return At(*t, errors.New("want a word, a number or a block of text (a bar, then indented lines), "+
 			"not a list or a map"))
 	}
-	t.Value = fmt.Sprint(scalar.GetValue())
-	if scalar.Type() == ast.IntegerType && strings.Trim(token.Value, "+-0123456789") == "" {
-		t.Value = token.Value // the library reads 010 as octal
+	switch scalar.Type() {
+	case ast.IntegerType, ast.FloatType, ast.InfinityType, ast.NanType:
+		t.Value = token.Value // the library reads 1.10 as 1.1, and 010 as 8
+	default:
+		t.Value = fmt.Sprint(scalar.GetValue())
 	}
 	if block, isBlock := node.(*ast.LiteralNode); isBlock {
 		t.Value = block.Value.Value

@@ -1,6 +1,7 @@
 package document
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/goccy/go-yaml/ast"
@@ -11,6 +12,9 @@ import (
 //
 // In an unquoted line, "#2" and what follows it is text, although YAML takes it for a comment.
 type Lines []Text
+
+// maxLines keeps a list of aliases from taking gigabytes.
+const maxLines = 100_000
 
 // UnmarshalYAML accepts a scalar or a list of scalars.
 func (l *Lines) UnmarshalYAML(node ast.Node) error {
@@ -30,6 +34,9 @@ func (l *Lines) UnmarshalYAML(node ast.Node) error {
 			text.Column++
 		case token.StringType:
 			text.Value += ordinalAfter(at)
+		}
+		if len(*l)+strings.Count(text.Value, "\n") >= maxLines {
+			return Value{node}.At(fmt.Errorf("there are more than %d lines here; use fewer", maxLines))
 		}
 		for i, line := range strings.Split(text.Value, "\n") {
 			*l = append(*l, Text{Value: line, Line: text.Line + i, Column: text.Column})

@@ -17,7 +17,7 @@ import (
 // Limits that keep a small file from taking gigabytes to parse.
 const (
 	maxDepth  = 100
-	maxValues = 1 << 20 // with aliases expanded
+	maxValues = 1 << 17 // with aliases expanded; each line of a text counts
 )
 
 // pastedSpace matches where text copied from a web page has no-break spaces: in the indentation and after a key.
@@ -110,6 +110,10 @@ func (a *aliases) resolve(at *ast.Node) error {
 			return Value{node}.At(fmt.Errorf("aliases expand to more than %d values", maxValues))
 		}
 		*at = target.node
+	case *ast.LiteralNode:
+		a.values += strings.Count(node.Value.Value, "\n")
+	case *ast.StringNode:
+		a.values += strings.Count(node.Value, "\n")
 	case *ast.TagNode:
 		children = append(children, &node.Value)
 	case *ast.MappingNode:
