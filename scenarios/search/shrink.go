@@ -125,6 +125,8 @@ type shrinking struct {
 	defect string
 	// involved is nil for a built-in lock, whose runs are cheap enough to do without.
 	involved *focusing
+	// violators are the machines that the first violation names.
+	violators []string
 
 	interrupted bool
 }
@@ -153,6 +155,7 @@ func (r *shrinking) begin(first *candidate) error {
 	if outcome.Timeline.Header.Opaque {
 		r.involved = involvedIn(first, outcome, choice.Violation)
 	}
+	r.violators = choice.Violation.Nodes
 	r.shown, r.leaks = outcome.Mechanisms, len(outcome.Leaks) > 0
 	r.size = first.size(outcome)
 	return nil
@@ -272,9 +275,11 @@ func (r *shrinking) tryAny(c *candidate) bool {
 // search applies every pass until none of them finds anything more.
 func (r *shrinking) search() {
 	r.focus()
+	r.dropCrowd()
 	r.repeat(r.dropConditions, r.dropFaults, r.dropClients, r.dropRounds, r.dropSteps)
 	r.dropOversleep()
 	r.settle()
+	r.dropIdleCrowd()
 	r.repeat(
 		r.dropFaults, r.dropClients, r.dropRounds, r.dropSteps, r.dropTriggers, r.dropDecisions, r.plain,
 	)

@@ -132,7 +132,7 @@ func machineOf(thread string) string {
 // renumber closes the gap that a client with nothing to do leaves: the last machine takes its name.
 func (r *shrinking) renumber() {
 	for i := 1; i < r.best.Scenario.Clients; i++ {
-		if name := scenarios.Client(i); idle(r.best.Scenario.Programs[name]) && len(r.best.Scenario.ThreadsOf(name)) == 1 {
+		if name := scenarios.Client(i); r.best.isIdle(name) {
 			c := r.best.clone()
 			last := scenarios.Client(c.Scenario.Clients)
 			r.tryAny(c.without(name).rename(last, name))
