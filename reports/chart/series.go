@@ -125,7 +125,7 @@ func (s *series) Plot(c draw.Canvas, p *plot.Plot) {
 			}
 			points = append(points, next)
 		}
-		c.StrokeLines(s.line, points)
+		strokeLine(&c, s.line, points)
 		for _, end := range line {
 			if s.caps > 0 && !slices.Contains(s.uncapped, end) {
 				s.drawCap(&c, vg.Point{X: x(end.X), Y: y(end.Y)})
