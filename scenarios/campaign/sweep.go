@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -210,7 +211,27 @@ func (c *sweepCell) doubled(times int) task {
 	return t
 }
 
+// mostPoints is as many as a saved sweep can have.
+const mostPoints = 10_000
+
+func (s *Sweep) checkSize() error {
+	points, factors := len(s.Entrants), []string{quantity.Plural(len(s.Entrants), "lock")}
+	for _, values := range s.Variations {
+		points = min(points*len(values), mostPoints+1)
+		factors = append(factors, quantity.Plural(len(values), "value"))
+	}
+	if points > mostPoints {
+		return fmt.Errorf("%s make more than %d points; vary fewer values, or divide them among several sweeps",
+			strings.Join(factors, " by "), mostPoints)
+	}
+	return nil
+}
+
 func (s *Sweep) plan() (cells []sweepCell, err error) {
+	if err := s.checkSize(); err != nil || len(s.Variations) == 0 {
+		return nil, err
+	}
+	place := scenarios.Places(s.Variations[0])
 	for i, e := range s.Entrants {
 		lock, err := s.Locks.Catalogue().Lookup(e.Implementation)
 		if err != nil {
@@ -234,7 +255,7 @@ func (s *Sweep) plan() (cells []sweepCell, err error) {
 			labels := measure.SweepRun{
 				Scenario: e.Scenario.Name, Implementation: e.Implementation, Knobs: s.knobsOf(i),
 				Quantity: string(values[0].Quantity), Value: values[0].Value,
-				Number:  scenarios.Places(s.Variations[0])(values[0]),
+				Number:  place(values[0]),
 				Besides: joined(values[1:]), Find: s.Find, Clients: varied.Clients, Lease: varied.Lease,
 				LatencyLow: varied.Latency.Min, LatencyHigh: varied.Latency.Max, GateView: s.GateView,
 			}
