@@ -45,10 +45,15 @@ func measureCompare(b *testing.B, args ...string) {
 
 func costOfCompare(b *testing.B, checkout string, args ...string) (seconds, megabytes float64) {
 	b.Helper()
+	return costOf(b, exec.Command(buildCommand(b, checkout), append([]string{"compare", "--out", b.TempDir()}, args...)...))
+}
+
+func buildCommand(b *testing.B, checkout string) string {
+	b.Helper()
 	program := filepath.Join(b.TempDir(), "picklock")
 	out, err := exec.Command("go", "-C", checkout, "build", "-o", program, "./cmd/picklock").CombinedOutput()
 	if err != nil {
 		b.Fatalf("%v\n%s", err, out)
 	}
-	return costOf(b, exec.Command(program, append([]string{"compare", "--out", b.TempDir()}, args...)...))
+	return program
 }

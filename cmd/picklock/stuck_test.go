@@ -34,9 +34,9 @@ func TestStuckSeedsSendFewRequests(t *testing.T) {
 			}
 			command.Env = append(os.Environ(), counts.Variable+"="+log)
 			output, _ := command.CombinedOutput() // it exits with 1
-			if _, requests, err := counts.Sum(log); err != nil || requests > lock.requests ||
+			if total, err := counts.Sum(log); err != nil || total.Requests > lock.requests ||
 				!strings.Contains(string(output), lock.defect) {
-				t.Errorf("want %s within %d requests, got %d (%v):\n%s", lock.defect, lock.requests, requests, err, output)
+				t.Errorf("want %s within %d requests, got %d (%v):\n%s", lock.defect, lock.requests, total.Requests, err, output)
 			}
 		})
 	}

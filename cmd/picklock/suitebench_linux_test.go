@@ -61,14 +61,14 @@ func BenchmarkSuite(b *testing.B) {
 			for b.Loop() {
 				log := filepath.Join(b.TempDir(), "effort")
 				seconds, megabytes := s.cost(b, "../..", project, log)
-				simulations, requests, err := counts.Sum(log)
+				total, err := counts.Sum(log)
 				if err != nil {
 					b.Fatal(err)
 				}
 				b.ReportMetric(seconds, "CPU-s")
 				b.ReportMetric(megabytes, "MB")
-				b.ReportMetric(float64(simulations), "simulations")
-				b.ReportMetric(float64(requests), "requests")
+				b.ReportMetric(float64(total.Simulations), "simulations")
+				b.ReportMetric(float64(total.Requests), "requests")
 				if *beside != "" {
 					otherSeconds, otherMegabytes := s.cost(b, *beside, project, "")
 					b.ReportMetric(seconds/otherSeconds, "ratio")

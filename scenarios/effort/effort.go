@@ -1,4 +1,4 @@
-// Package effort counts simulations and requests for the benchmarks. Unlike times, these counts repeat.
+// Package effort counts simulations, requests and events for the benchmarks. Unlike times, these counts repeat.
 package effort
 
 import (
@@ -7,33 +7,36 @@ import (
 	"strings"
 )
 
-// Variable names a file to which every process appends a line for each simulation: its requests and its scenario.
+// Variable names a file to which every process appends a line for each simulation: its requests, events and scenario.
 const Variable = "PICKLOCK_EFFORT_LOG"
 
 var path = os.Getenv(Variable)
 
 // Note counts a simulation, if Variable is set.
-func Note(scenario string, requests int) error {
+func Note(scenario string, requests int, events uint64) error {
 	if path == "" {
 		return nil
 	}
 	file, err := os.OpenFile(path, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
 	if err == nil {
 		defer file.Close()
-		_, err = fmt.Fprintln(file, requests, scenario)
+		_, err = fmt.Fprintln(file, requests, events, scenario)
 	}
 	return err
 }
 
+// Total is the effort of several simulations.
+type Total struct{ Simulations, Requests, Events int }
+
 // Sum adds up the lines of such a file.
-func Sum(file string) (simulations, requests int, err error) {
+func Sum(file string) (total Total, err error) {
 	text, err := os.ReadFile(file)
 	for line := range strings.Lines(string(text)) {
-		var n int
-		if _, err := fmt.Sscan(line, &n); err != nil {
-			return 0, 0, fmt.Errorf("%s:%d: %w", file, simulations+1, err)
+		var requests, events int
+		if _, err := fmt.Sscan(line, &requests, &events); err != nil {
+			return Total{}, fmt.Errorf("%s:%d: %w", file, total.Simulations+1, err)
 		}
-		simulations, requests = simulations+1, requests+n
+		total = Total{total.Simulations + 1, total.Requests + requests, total.Events + events}
 	}
-	return simulations, requests, err
+	return total, err
 }

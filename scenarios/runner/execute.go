@@ -136,7 +136,8 @@ func (r *run) execute(t *testing.T) *recording {
 	o.Hash, o.Events, o.Trace, o.Output = result.Hash, result.Events, result.Trace, result.Output
 	rec.blockedLoop = result.BlockedLoop
 	r.policy.report(r, &result)
-	o.Instrumented, o.Err = sim.Instrumented(), cmp.Or(result.Err, o.Err, effort.Note(r.scenario.Name, r.sent))
+	o.Instrumented = sim.Instrumented()
+	o.Err = cmp.Or(result.Err, o.Err, effort.Note(r.scenario.Name, r.sent, result.Events))
 	if r.injector != nil {
 		o.Strikes = r.injector.Strikes()
 	}

@@ -19,9 +19,9 @@ func TestLongestLeases(t *testing.T) {
 			log := filepath.Join(t.TempDir(), "effort")
 			t.Setenv(effort.Variable, log)
 			run(t, directory, command, gateOf(file, python)...)
-			simulations, requests, err := effort.Sum(log)
-			if err != nil || simulations == 0 || requests > affordableRequests*simulations {
-				t.Errorf("%d requests in %d simulations (%v)", requests, simulations, err)
+			total, err := effort.Sum(log)
+			if err != nil || total.Simulations == 0 || total.Requests > affordableRequests*total.Simulations {
+				t.Errorf("%d requests in %d simulations (%v)", total.Requests, total.Simulations, err)
 			}
 		})
 	}
