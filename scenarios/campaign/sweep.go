@@ -61,6 +61,8 @@ type Sweep struct {
 	Enough <-chan struct{}
 	// Progress is told how many runs of all are done; it may be nil.
 	Progress func(done, all int)
+
+	checked []sweepCell // the plan of the latest Check
 }
 
 // Run runs the sweep. The runs come by lock, by the values of further quantities, by those of the first and by seed.
@@ -80,7 +82,7 @@ func (s *Sweep) Run(ctx context.Context) ([]measure.SweepRun, error) {
 
 // Points lists each lock with each combination of values, in the order of Run, as a run without a seed or a result.
 func (s *Sweep) Points() ([]measure.SweepRun, error) {
-	cells, err := s.plan()
+	cells, err := s.cells()
 	var points []measure.SweepRun
 	for _, c := range cells {
 		points = append(points, c.labels)
@@ -93,7 +95,7 @@ const sweepWindow = 1024
 
 // Each is Run in constant memory: it passes the runs to each, in the same order, and stops if that fails.
 func (s *Sweep) Each(ctx context.Context, each func(measure.SweepRun) error) error {
-	cells, err := s.plan()
+	cells, err := s.cells()
 	if err != nil {
 		return err
 	}
@@ -209,6 +211,14 @@ func (c *sweepCell) doubled(times int) task {
 		t.Scenario = string(longer.YAML())
 	}
 	return t
+}
+
+// cells reuses the plan of Check, which takes seconds for a large sweep.
+func (s *Sweep) cells() ([]sweepCell, error) {
+	if s.checked != nil {
+		return s.checked, nil
+	}
+	return s.plan()
 }
 
 // mostPoints is as many as a saved sweep can have.

@@ -18,8 +18,11 @@ import (
 // Check refuses a sweep whose question no run can answer: it counts a bug pattern that none of its locks can show, or
 // varies a fault that always comes too late. The notes name the first value of each fault that the heal cuts short,
 // and the similar faults that it does not replace.
+//
+// The sweep then runs the points that were checked, so check it again after a change to them.
 func (s *Sweep) Check() (notes []string, err error) {
 	cells, err := s.plan()
+	s.checked = cells
 	if err != nil || len(cells) == 0 {
 		return nil, err
 	}

@@ -72,7 +72,8 @@ func (r *realSweep) prepare(cmd *cobra.Command, sweep *campaign.Sweep) error {
 		}
 		return true
 	}
-	return nil
+	_, err := sweep.Check() // its scenarios have changed
+	return err
 }
 
 func (r *realSweep) fitTo(cmd *cobra.Command, server realload.Server, sweep *campaign.Sweep) error {
