@@ -134,6 +134,11 @@ func (s *store) keepRun(
 	if slices.ContainsFunc(row.Crashes.First, func(crash campaign.Remark) bool { return crash.Seed == seed }) {
 		return nil, errors.New("its run has crashed, and so has no history") // a second run would only crash again
 	}
+	if slices.ContainsFunc(row.Failures.First, func(failure campaign.Remark) bool {
+		return failure.Seed == seed && strings.Contains(failure.Text, runner.ErrTooLong.Error())
+	}) {
+		return nil, runner.ErrTooLong
+	}
 	setup := rowSetup(row, seed)
 	outcome, err := runner.Finish(new(testing.T), setup)
 	if err != nil {
