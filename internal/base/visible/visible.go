@@ -50,7 +50,7 @@ func JSON(text string) string { return disarm(text, `\u0023`) }
 // Line is Text for what must stay one line. A line that begins with two colons is a command in the log of a build, so
 // the first of them is written as its number.
 func Line(text string) string {
-	text = strings.NewReplacer("\n", `\n`, "\t", " ").Replace(Text(text))
+	text = strings.ReplaceAll(Cell(text), "\t", " ")
 	if rest := strings.TrimLeft(text, " "); strings.HasPrefix(rest, "::") {
 		return text[:len(text)-len(rest)] + `\x3a` + rest[1:]
 	}
