@@ -32,6 +32,7 @@ program:
   others: [wait 2ms..20ms, lock for 16s, write, work 4ms..20ms, write, unlock, repeat]
 until: %s
 heal: 0s
+grace: 10s
 `
 	// Each waiter is served once, and then c1 outlasts its lease.
 	overstayScenario = `name: overstay

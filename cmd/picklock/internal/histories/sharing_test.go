@@ -56,6 +56,7 @@ func TestProcessesOfOneOwner(t *testing.T) {
 			reentrant, violated,
 		},
 		{"handoff and cleanup", "0 acquire ok, 1 release ok, 9 acquire ok, 0 try-acquire fail, 0 release fail", "", asks},
+		{"handoff and timeout", "0 acquire ok, 1 release ok" + rival + ", 2 acquire info, 0 release ok" + rival, "", asks},
 		{"stolen after a refusal", "0 acquire ok, 0 acquire fail, 1 release ok" + rival + ", 0 release fail", "", violated},
 		{
 			"stolen after a cleanup",
