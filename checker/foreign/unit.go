@@ -48,8 +48,10 @@ func (v *value) duration(unit time.Duration) (d time.Duration, want string) {
 		return time.Duration(n), ""
 	}
 	n, fits := quantity.Scaled(strings.TrimRight(v.text, "NM"), int64(unit))
-	if v.kind != number || !fits {
-		return 0, fmt.Sprintf("a number of %v that makes at most 292 years", unit)
+	if v.kind != number {
+		return 0, "a number"
+	} else if !fits {
+		return 0, "a smaller unit, or a time within 292 years"
 	}
 	return time.Duration(n), ""
 }
