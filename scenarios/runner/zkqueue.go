@@ -28,6 +28,7 @@ type queue struct {
 	makers   sync.Map    // by the data of a node, the *requests.Thread that made it
 	nodes    []queueNode // in order of creation
 	head     *queueNode
+	removals zookeeper.Removals // when nodes was last compared with the server
 	// application records the requests of a job or a loop, which chooses its own paths; nil for a lock.
 	application *nodeWatcher
 }
@@ -128,13 +129,12 @@ func (q *queue) follow(machine *zookeeper.Machine, e zookeeper.Executed) {
 	if injector == nil || owner == nil {
 		return
 	}
-	sessions := machine.Sessions()
-	i := slices.IndexFunc(sessions, func(s zookeeper.SessionInfo) bool { return s.ID == e.Session })
-	if i < 0 {
+	expiry, exists := machine.SessionExpiry(e.Session)
+	if !exists {
 		injector.LeaseGone(scenarios.ZooKeeperMachine, owner.node.Name())
 		return
 	}
-	rest := time.Duration(sessions[i].Expiry)*time.Millisecond - machine.Elapsed()
+	rest := time.Duration(expiry)*time.Millisecond - machine.Elapsed()
 	injector.Lease(scenarios.ZooKeeperMachine, owner.node.Name(), machine.Node().TrueTime(rest))
 }
 
@@ -224,10 +224,13 @@ func (q *queue) fired(e zookeeper.Executed) {
 // refresh drops the nodes that are gone and records it when the first of the queue is another.
 func (q *queue) refresh(e zookeeper.Executed, op string, by *client) {
 	state := q.latest()
-	q.nodes = slices.DeleteFunc(q.nodes, func(n queueNode) bool {
-		_, _, exists := state.Peek(n.path)
-		return !exists
-	})
+	if removals := state.Removals(); removals != q.removals {
+		q.removals = removals
+		q.nodes = slices.DeleteFunc(q.nodes, func(n queueNode) bool {
+			_, _, exists := state.Peek(n.path)
+			return !exists
+		})
+	}
 	before := q.head
 	if before != nil && len(q.nodes) > 0 && q.nodes[0].path == before.path {
 		return

@@ -319,6 +319,23 @@ func (s *state) Peek(path string) (data []byte, stat Stat, ok bool) {
 	return n.data, n.stat(), true
 }
 
+// SessionExpiry is the Expiry of one of the Sessions.
+func (s *state) SessionExpiry(id int64) (expiry int64, exists bool) {
+	if session := s.sessions[id]; session != nil {
+		return session.Expiry, true
+	}
+	return 0, false
+}
+
+// Removals is a comparable value that stays the same for as long as no node disappears.
+type Removals struct {
+	root  *node // tells the trees of machines and restarts apart
+	count int
+}
+
+// Removals lets a caller skip a search for nodes that are gone.
+func (s *state) Removals() Removals { return Removals{s.tree.nodes["/"], s.tree.removals} }
+
 // Children lists the children of a node, sorted, without any effect.
 func (s *state) Children(path string) []string {
 	n := s.tree.nodes[path]

@@ -54,6 +54,8 @@ func (n *node) stat() Stat {
 
 // tree is the nodes by path. The root is there twice, as "/" and as "", the parent of "/name".
 type tree struct {
+	removals int // of nodes, so far
+
 	nodes map[string]*node
 	// fading are the paths of container and TTL nodes.
 	fading map[string]struct{}
@@ -89,5 +91,6 @@ func (t *tree) remove(parent, path string, zxid int64) {
 	p.children.remove(path[len(parent)+1:])
 	p.Pzxid = max(p.Pzxid, zxid)
 	delete(t.nodes, path)
+	t.removals++
 	delete(t.fading, path)
 }
