@@ -56,9 +56,11 @@ const firstUptime = 24 * time.Hour
 type life struct {
 	began              int64 // Unix milliseconds
 	restarts, commands int64
+	evictions          int64
 
 	replicationID, formerReplicationID string // empty until they change for the first time
 	replicationIDs                     int    // how many the process has made
+	formerEnd                          int64  // the offset of the first byte after the former history
 	hasBacklog                         bool   // it has been a replica, or has had one
 }
 
@@ -78,6 +80,7 @@ func (s *server) changeReplicationID(former string) {
 	s.life.replicationIDs++
 	s.life.replicationID = sha1Hex(fmt.Sprintln(s.runID(), s.life.replicationIDs))
 	s.life.formerReplicationID, s.life.hasBacklog = former, true
+	s.life.formerEnd = s.replication.offset + 1
 }
 
 func info(c *conn, args []string) {
@@ -133,6 +136,7 @@ func (s *server) infoValues() map[string]any {
 		"server_time_usec": s.clock.micros, "uptime_in_seconds": uptime, "uptime_in_days": uptime / (24 * 3600),
 		"rdb_last_save_time": s.life.began / 1000, "connected_clients": len(s.conns), "blocked_clients": len(s.blocked),
 		"total_connections_received": s.lastID, "total_commands_processed": s.life.commands,
+		"evicted_keys": s.life.evictions, "second_repl_offset": either(s.life.formerReplicationID == "", -1, s.life.formerEnd),
 	}
 }
 

@@ -101,6 +101,7 @@ func (s *server) evict(pattern string) (evicted bool) {
 	for _, k := range s.allKeys() {
 		if s.db(k.db).TTL(k.key) != 0 && globMatches(pattern, k.key) {
 			c.db, evicted = k.db, true
+			s.life.evictions++
 			c.event("evicted")
 			c.execute([]string{"DEL", k.key})
 		}
