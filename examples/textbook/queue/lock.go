@@ -40,9 +40,35 @@ type Hold struct {
 	lose         func()
 }
 
-// Acquire gives its node a unique prefix. A create that fails can have been
-// executed, and only the prefix finds that node again.
+// Acquire returns as soon as ctx ends. The client has no contexts, and waits long for a silent server. So the requests
+// run on another goroutine, which releases a grant that comes too late.
 func (l *Lock) Acquire(ctx context.Context) (*Hold, error) {
+	type result struct {
+		hold *Hold
+		err  error
+	}
+	results := make(chan result) // without a buffer, so that a hold has exactly one owner
+	go func() {
+		hold, err := l.acquire(ctx)
+		select {
+		case results <- result{hold, err}:
+		case <-ctx.Done():
+			if err == nil {
+				_ = hold.Release() // after an error it goes on in the background
+			}
+		}
+	}()
+	select {
+	case r := <-results:
+		return r.hold, r.err
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+// acquire gives its node a unique prefix. A create that fails can have been
+// executed, and only the prefix finds that node again.
+func (l *Lock) acquire(ctx context.Context) (*Hold, error) {
 	prefix := rand.Text() + "-"
 	node, err := l.enqueue(prefix)
 	if err == nil {
@@ -59,14 +85,20 @@ func (l *Lock) Acquire(ctx context.Context) (*Hold, error) {
 }
 
 // enqueue makes the node ephemeral, so that it ends with the session of a
-// client that has crashed.
+// client that has crashed. It creates Dir only if that is missing, since the
+// server checks the parent's ACL even for a node that exists.
 func (l *Lock) enqueue(prefix string) (node string, err error) {
 	acl := zk.WorldACL(zk.PermAll)
-	_, err = l.Conn.Create(l.Dir, nil, 0, acl)
-	if err != nil && !errors.Is(err, zk.ErrNodeExists) {
-		return "", err
+	for {
+		node, err = l.Conn.Create(l.Dir+"/"+prefix, nil, zk.FlagEphemeral|zk.FlagSequence, acl)
+		if !errors.Is(err, zk.ErrNoNode) {
+			return node, err
+		}
+		_, err = l.Conn.Create(l.Dir, nil, 0, acl)
+		if err != nil && !errors.Is(err, zk.ErrNodeExists) {
+			return "", err
+		}
 	}
-	return l.Conn.Create(l.Dir+"/"+prefix, nil, zk.FlagEphemeral|zk.FlagSequence, acl)
 }
 
 // awaitTurn lists the queue again after each event. The predecessor can have
@@ -164,7 +196,8 @@ func (h *Hold) heartbeat(ctx context.Context) {
 }
 
 // Release goes on in the background if the delete fails. The session can
-// survive the fault, and would then keep the lock for ever.
+// survive the fault, and would then keep the lock for ever. On a silent server,
+// Release blocks until the client gives up its connection.
 func (h *Hold) Release() error {
 	h.stop()
 	h.deadline.Stop()

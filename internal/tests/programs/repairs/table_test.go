@@ -73,7 +73,7 @@ var excerpts = []excerpt{
 	{"ephemeral-node", queue, []string{"enqueue"}, []variant{
 		{"Persistent", []string{"zk.FlagEphemeral|zk.FlagSequence", "zk.FlagSequence"}, "crash"},
 	}},
-	{"failed-create", queue, []string{"Acquire", "enqueue", "remove", "tryRemove"}, []variant{
+	{"failed-create", queue, []string{"acquire", "enqueue", "remove", "tryRemove"}, []variant{
 		{"NoCleanup", []string{
 			"if err != nil {\n\t\tgo l.remove(prefix)", "if err != nil && node != `` {\n\t\tgo l.remove(prefix)",
 		}, "steps"},
