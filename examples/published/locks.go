@@ -38,11 +38,13 @@ func (o options) locks() []design {
 	var locks []design
 	if o.redis != "" {
 		locks = append(locks,
+			//nolint:staticcheck // the example shows its bugs
 			design{"redis/getset", "picklock-getset", o.connectRedis, constructorOf(redislock.NewGetSet)},
 			design{"redis/getset-repaired", "picklock-repaired", o.connectRedis, constructorOf(redislock.NewRepaired)})
 	}
 	if o.zooKeeper != "" {
 		locks = append(locks,
+			//nolint:staticcheck // the example shows its bugs
 			design{"zk/fair", "/picklock-fair", o.connectZooKeeper, constructorOf(zklock.NewFair)},
 			design{"zk/fair-repaired", "/picklock-repaired", o.connectZooKeeper, constructorOf(zklock.NewRepaired)})
 	}

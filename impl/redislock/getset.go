@@ -53,7 +53,7 @@ func getSetEntry() impl.Entry {
 	}
 }
 
-// NewGetSet makes a handle on the published lock. It connects nothing yet.
+// Deprecated: NewGetSet makes a handle on the published lock, which keeps its bugs for study. Use [New].
 func NewGetSet(env impl.Environment, settings impl.Settings) (*GetSet, error) {
 	entry := getSetEntry()
 	if err := checkSettings(entry, env, settings); err != nil {

@@ -61,7 +61,7 @@ func fairEntry() impl.Entry {
 	}
 }
 
-// NewFair makes a handle on the published lock. It asks nothing of the server yet.
+// Deprecated: NewFair makes a handle on the published lock, which keeps its bugs for study. Use [Connect].
 func NewFair(env impl.Environment, settings impl.Settings) (*Fair, error) {
 	p, knobs, err := newPlace(fairEntry(), env, settings, locker.NeedGo)
 	if err != nil {

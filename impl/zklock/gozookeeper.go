@@ -37,7 +37,7 @@ func goZooKeeperEntry() impl.Entry {
 	}
 }
 
-// NewGoZooKeeper makes a handle on the library's lock. It asks nothing of the server yet.
+// Deprecated: NewGoZooKeeper makes a handle on the library's lock, which never reports a loss. Use [Connect].
 func NewGoZooKeeper(env impl.Environment, settings impl.Settings) (*GoZooKeeper, error) {
 	entry := goZooKeeperEntry()
 	p, _, err := newPlace(entry, env, settings, locker.NeedGo)

@@ -39,7 +39,7 @@ func pollingEntry() impl.Entry {
 	}
 }
 
-// NewPolling makes a handle on the polling lock. It asks nothing of the server yet.
+// Deprecated: NewPolling makes a handle on the polling lock, which keeps its bugs for study. Use [Connect].
 func NewPolling(env impl.Environment, settings impl.Settings) (*Polling, error) {
 	p, knobs, err := newPlace(pollingEntry(), env, settings, locker.NeedGo|locker.NeedClock)
 	if err != nil {

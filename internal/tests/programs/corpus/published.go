@@ -12,7 +12,7 @@ var publishedQueue = &design{name: "published-queue", lock: func(bug string) pic
 	return picklock.Lock{ZooKeeper: true, Renews: true, New: func(m *picklock.Machine) (picklock.Mutex, error) {
 		settings := impl.Settings{Name: m.Key(), Owner: m.Owner(), Lease: m.Lease()}
 		if bug == "timeout-succeeds" {
-			lock, err := zklock.NewFair(m.Environment(), settings)
+			lock, err := zklock.NewFair(m.Environment(), settings) //nolint:staticcheck // its bugs are the subject
 			return picklock.Of(lock), err
 		}
 		lock, err := zklock.NewRepaired(m.Environment(), settings)
