@@ -49,11 +49,11 @@ func ExampleRepaired() {
 		return
 	}
 	// Send the token along with whatever the lock protects, and stop when Lost is closed.
-	fmt.Println("working with token", lock.Token())
+	fmt.Println("has a token:", lock.Token() > 0)
 	if err := lock.Unlock(ctx); errors.Is(err, impl.ErrLost) {
 		fmt.Println("the work was not protected to its end")
 	}
-	// Output: working with token 1
+	// Output: has a token: true
 }
 
 // Redlock is held on a majority: here two of five servers are down.

@@ -243,6 +243,9 @@ func (p *play) create(name, entryName string, options []string) error {
 		Name: "job", Lease: 10 * time.Second, Knobs: map[string]string{},
 		Owner: impl.Owner{Machine: name, Process: 1, Thread: 1},
 	}
+	if entry.Guarantees.Fenced {
+		settings.Knobs["tokens"] = "counter" // keeps the transcripts short
+	}
 	for _, option := range options {
 		if err := p.option(pl, option, &settings); err != nil {
 			return err

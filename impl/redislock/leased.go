@@ -28,8 +28,8 @@ var leaseKnobs = []impl.Knob{
 
 // tokensKnob is the knob of the fenced locks. Handles with either value can share a lock.
 var tokensKnob = impl.Knob{
-	Name: "tokens", Default: "counter",
-	About: "counter: 1, 2, 3, ...; clock: at least the server's time in microseconds, so that they rise after a failover",
+	Name: "tokens", Default: "clock",
+	About: "clock: at least the server's time in microseconds; counter: 1, 2, 3, ..., which repeat after lost data",
 }
 
 var (

@@ -64,8 +64,9 @@ func TestLeasedHold(t *testing.T) {
 		if err := a.Lock(ctx); err != nil {
 			t.Fatal(err)
 		}
-		if a.Token() != 1 {
-			t.Errorf("first token is %d", a.Token())
+		first := a.Token()
+		if first < time.Now().Add(-time.Hour).UnixMicro() {
+			t.Errorf("the first token is %d, which would repeat after a restart", first)
 		}
 		if left := time.Until(a.Deadline()); left > 60*time.Minute-36*time.Second || left < 59*time.Minute {
 			t.Errorf("%v left of an hour less one percent", left)
@@ -85,7 +86,7 @@ func TestLeasedHold(t *testing.T) {
 		if keys := client.Keys(ctx, "*").Val(); len(keys) != 1 || keys[0] != "job:token" {
 			t.Errorf("after the unlock there are %v", keys)
 		}
-		if got, err := b.TryLock(ctx); !got || err != nil || b.Token() != 2 {
+		if got, err := b.TryLock(ctx); !got || err != nil || b.Token() <= first {
 			t.Errorf("TryLock of the free lock: %v, %v, token %d", got, err, b.Token())
 		}
 		for _, key := range client.Keys(ctx, "*").Val() {
@@ -242,12 +243,16 @@ func TestRepairedReentry(t *testing.T) {
 		ctx := t.Context()
 		a := newLeased(t, repairedEntry(), FromGoRedis(client), impl.Settings{Owner: publishedOwner}).(*Repaired)
 		namesake := newLeased(t, repairedEntry(), FromGoRedis(client), impl.Settings{Owner: publishedOwner})
+		var token int64
 		for level := int64(1); level <= 3; level++ {
 			if err := a.Lock(ctx); err != nil {
 				t.Fatal(err)
 			}
+			if level == 1 {
+				token = a.Token()
+			}
 			record, err := ParseRecord(client.Get(ctx, "job").Val())
-			if err != nil || record.Count != level || record.Owner() != publishedOwner || a.Token() != 1 {
+			if err != nil || record.Count != level || record.Owner() != publishedOwner || a.Token() != token {
 				t.Fatalf("level %d: record %v, %v, token %d", level, record, err, a.Token())
 			}
 			if got := client.Get(ctx, "job").Val(); got != record.String() {

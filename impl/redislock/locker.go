@@ -28,15 +28,18 @@ var (
 	ErrClosed = locker.ErrClosed
 )
 
-// ErrGracePeriod means that a call has found the lock free, but that the period of [WithGrace] has not ended. Nobody
-// else need be doing the work, so a periodic job should try again. It also matches [ErrTaken].
+// ErrGracePeriod means that a call has found the lock free, but that a former holder may still be at work; see
+// [Locker] and [WithGrace]. Nobody need be doing the work, so a periodic job should try again. It matches [ErrTaken].
 var ErrGracePeriod = backend.ErrGracePeriod
 
 // Locker provides named locks on one Redis server, behind Sentinel, or on a Redis Cluster. The locks are fair, renewed,
 // fenced, and reentrant through the context. A Locker is safe for concurrent use; a program needs only one.
 //
-// A paused holder, an evicted key or a failover can still let two holders overlap. Send the fencing token with each
-// write, and have the resource reject tokens below the highest that it has seen. If it cannot, see WithGrace.
+// A server may have lost keys when it has started, been promoted or evicted any key. A free lock is then not granted
+// for one lease, and TryAcquire returns ErrGracePeriod. On a server that keeps evicting, calls fail.
+//
+// A paused holder, or a former primary that goes on, can still let two holders overlap. Send the fencing token with
+// each write, and have the resource reject tokens below the highest that it has seen.
 type Locker struct {
 	core    *locker.Locker
 	backend *checkedBackend
@@ -69,7 +72,8 @@ func WithReplicas(n int) Option { return func(c *config) { c.Replicas = n } }
 
 // WithGrace makes the next holder wait for grace, on its own clock, whenever Redis cannot prove that the last one has
 // released the lock: after a crash of that holder, an eviction, a step of the server's clock, a restart or a failover,
-// and at the first use of a server. TryAcquire returns ErrGracePeriod meanwhile. The default of 0 turns this off.
+// and at the first use of a server. TryAcquire returns ErrGracePeriod meanwhile. It replaces the recovery wait,
+// which the default of 0 leaves in place.
 //
 // All Lockers with the same prefix need the option, and grace must be at least the longest of their leases. With
 // automatic failover they also need WithReplicas, such that the primary and those replicas are a majority. The server
@@ -78,11 +82,16 @@ func WithReplicas(n int) Option { return func(c *config) { c.Replicas = n } }
 // It does not cover a failback to a former primary that has not been a replica in between, which Sentinel can cause.
 func WithGrace(grace time.Duration) Option { return func(c *config) { c.Grace = grace } }
 
+// WithoutRecoveryWait grants a free lock at once, even if the server has just started, been promoted or evicted keys.
+// Each of those can then admit a second holder. It is meant for tests with a new server. It does not affect WithGrace.
+func WithoutRecoveryWait() Option { return func(c *config) { c.NoRecoveryWait = true } }
+
 // WithPrefix sets the prefix of all keys and channels, by default "picklock:". Only Lockers with the same prefix
 // exclude each other.
 func WithPrefix(prefix string) Option { return func(c *config) { c.Prefix = prefix } }
 
-// WithLogger reports failed renewals and releases, lost holds and retries as warnings. By default nothing is logged.
+// WithLogger reports failed renewals and releases, lost holds and retries as warnings. By default only one thing is
+// logged, once, through slog.Default: that the server refuses INFO, so that there is no recovery wait.
 func WithLogger(logger *slog.Logger) Option { return func(c *config) { c.options.Logger = logger } }
 
 // WithoutReentry makes a call that has the context of a hold wait like any other. Goroutines that share that context

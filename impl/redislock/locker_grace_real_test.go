@@ -209,7 +209,7 @@ func TestGraceCoversAFailbackOnlyAfterADemotion(t *testing.T) {
 }
 
 // graceCommands are those that docs/reference/lockers.md adds to the ACL for WithGrace.
-const graceCommands = "+info +hmget +hlen +hscan"
+const graceCommands = "+hmget +hlen +hscan"
 
 func TestGraceOnARestrictedServer(t *testing.T) {
 	long.ForChange(t)
@@ -250,17 +250,23 @@ func TestGraceOnARestrictedServer(t *testing.T) {
 	}
 }
 
-// BenchmarkGrace reports the grants per second of a Locker with and without WithGrace. They take turns, so that other
-// work on the machine affects both alike. Each contender has a Locker of its own, and critical sections are empty.
-func BenchmarkGrace(b *testing.B) {
-	const lease, turn = 2 * time.Second, 100 * time.Millisecond
+const benchmarkLease = 2 * time.Second
+
+func BenchmarkGrace(b *testing.B)        { benchmarkSafeguard(b, WithGrace(benchmarkLease)) }
+func BenchmarkRecoveryWait(b *testing.B) { benchmarkSafeguard(b, withRecoveryWait) }
+
+// benchmarkSafeguard reports the grants per second of a Locker with an option, and of one that never waits. They take
+// turns, so that other work on the machine affects both alike. Each contender has a Locker of its own, and critical
+// sections are empty.
+func benchmarkSafeguard(b *testing.B, safeguard Option) {
+	const turn = 100 * time.Millisecond
 	server := realserver.NewNetwork(b).Redis()
-	fleet := func(contenders int, grace time.Duration) (lockers []*Locker) {
+	fleet := func(contenders int, prefix string, option Option) (lockers []*Locker) {
 		for range contenders {
 			client := redis.NewClient(&redis.Options{Addr: server.Direct})
-			locks, err := New(client, WithLease(lease), WithGrace(grace), WithPrefix(fmt.Sprint(grace, ":")))
+			locks, err := New(client, WithLease(benchmarkLease), WithPrefix(prefix), WithoutRecoveryWait(), option)
 			if err == nil {
-				err = locks.Do(b.Context(), "job", noWork) // waits out the first grace period
+				err = locks.Do(b.Context(), "job", noWork) // waits for the new server
 			}
 			if err != nil {
 				b.Fatal(err)
@@ -272,14 +278,14 @@ func BenchmarkGrace(b *testing.B) {
 	}
 	for _, contenders := range []int{1, 16} {
 		b.Run(fmt.Sprint("contenders=", contenders), func(b *testing.B) {
-			plain, graceful := fleet(contenders, 0), fleet(contenders, lease)
+			plain, guarded := fleet(contenders, "plain:", nil), fleet(contenders, "guarded:", safeguard)
 			var without, with float64
 			for b.Loop() {
 				without += grantRate(b, plain, turn)
-				with += grantRate(b, graceful, turn)
+				with += grantRate(b, guarded, turn)
 			}
 			b.ReportMetric(without/float64(b.N), "plain-grants/s")
-			b.ReportMetric(with/float64(b.N), "grace-grants/s")
+			b.ReportMetric(with/float64(b.N), "guarded-grants/s")
 			b.ReportMetric(with/without, "ratio")
 		})
 	}

@@ -203,7 +203,7 @@ func TestLockerFollowsAPlannedFailover(t *testing.T) {
 
 // lockerCommands are those that docs/reference/lockers.md lists for an ACL, but for the two on channels.
 const lockerCommands = "+eval +evalsha +time +exists +get +set +del +pexpire +pttl +hget +hset +hdel " +
-	"+zadd +zcard +zrange +zrank +zrem +zremrangebyrank +zscore +wait"
+	"+zadd +zcard +zrange +zrank +zrem +zremrangebyrank +zscore +wait +info"
 
 func TestLockerNeedsOnlyTheListedCommands(t *testing.T) {
 	long.ForChange(t)
@@ -212,7 +212,7 @@ func TestLockerNeedsOnlyTheListedCommands(t *testing.T) {
 		return "user " + name + " on >secret ~picklock:* resetchannels " + lockerCommands + " " + rights
 	}
 	server := realserver.NewNetwork(t).Redis(user("listed", "&picklock:* +publish +subscribe"), user("mute", ""),
-		user("earlier", "-exists"), user("timeless", "-time"))
+		user("earlier", "-exists"), user("timeless", "-time"), user("uninformed", "-info"))
 	lockers := map[string]*Locker{}
 	for _, name := range []string{"listed", "mute", "earlier", "timeless"} {
 		options := redis.UniversalOptions{Addrs: []string{server.Direct}, Username: name, Password: "secret"}
@@ -222,6 +222,17 @@ func TestLockerNeedsOnlyTheListedCommands(t *testing.T) {
 	crowd(t, server.Admin, lockers["earlier"], "b", 10)
 	if err := lockers["timeless"].Do(t.Context(), "c", noWork); !goredis.Permanent(err) {
 		t.Errorf("without TIME: %v", err)
+	}
+
+	// The server is new, so a Locker with default options waits if it may read INFO.
+	for name, want := range map[string]error{"listed": ErrGracePeriod, "uninformed": nil} {
+		options := redis.UniversalOptions{Addrs: []string{server.Direct}, Username: name, Password: "secret"}
+		hold, err := newLocker(t, connect(t, options), patientLease, withRecoveryWait).TryAcquire(t.Context(), "d"+name)
+		if !errors.Is(err, want) {
+			t.Errorf("%s on a new server: got %v, want %v", name, err, want)
+		} else if err == nil {
+			succeed(t, hold.Release(t.Context()))
+		}
 	}
 
 	// A release that may not publish makes later waiters poll, also those that have a subscription.

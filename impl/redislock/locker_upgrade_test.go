@@ -26,7 +26,7 @@ type mixedFleet struct {
 
 func newMixedFleet(t *testing.T, program, address string, replicas int) *mixedFleet {
 	client := connect(t, redis.UniversalOptions{Addrs: []string{address}, ReadTimeout: time.Minute})
-	locks := newLocker(t, client, patientLease, WithReplicas(replicas))
+	locks := newLocker(t, client, patientLease, WithReplicas(replicas), withRecoveryWait)
 	previous := exec.CommandContext(t.Context(), program, address, fmt.Sprint(replicas))
 	previous.Stderr = t.Output()
 	input, err := previous.StdinPipe()
@@ -77,6 +77,7 @@ func TestLockerRollingUpgrade(t *testing.T) {
 	for replicas := range 2 {
 		t.Run(fmt.Sprint("replicas=", replicas), func(t *testing.T) {
 			servers.Primary.Do("FLUSHALL")
+			servers.Primary.Do("HSET", recoveryKey, servers.Primary.Info("run_id"), "0 1 0") // its start was seen long ago
 			f := newMixedFleet(t, program, servers.Primary.Direct, replicas)
 
 			// Each release follows itself and the other one.

@@ -19,6 +19,7 @@ func lockerEntry() impl.Entry {
 		Knobs: []impl.Knob{
 			{Name: "replicas", Default: "0", About: "how many replicas must have each grant; needs the wire transport"},
 			{Name: "grace", Default: "off", About: "on: wait out a lease unless Redis can prove that the lock was released"},
+			{Name: "recovery-wait", Default: "on", About: "off: grant at once after a restart, a failover or an eviction"},
 		},
 		Ablations: append(locker.Ablations(), backend.Ablations()...),
 		New:       newLockerHandle,
@@ -35,6 +36,7 @@ func newLockerHandle(env impl.Environment, settings impl.Settings) (impl.Lock, e
 	if knobs.Choice("grace", "on", "off") == "on" {
 		c.Grace = c.Lease
 	}
+	c.NoRecoveryWait = knobs.Choice("recovery-wait", "on", "off") == "off"
 	if err := knobs.Err(); err != nil {
 		return nil, err
 	}

@@ -87,6 +87,8 @@ func runUnlessTaken(ctx context.Context, locks *redislock.Locker, work func(cont
 
 func TestProductionExample(t *testing.T) {
 	redislock.OnEachServer(t, func(t *testing.T, client *redis.Client) {
+		// The examples have the default options, with which they would wait for a new server. miniredis has no ACL.
+		_ = client.Do(t.Context(), "ACL", "SETUSER", "default", "-info").Err()
 		locks, err := redislock.New(client)
 		if err != nil {
 			t.Fatal(err)

@@ -169,8 +169,8 @@ func TestIncompleteEnvironment(t *testing.T) {
 	}
 }
 
-// TestRollingUpgrade lets a released build and one with tokens=clock take turns. The digests are those of 2dcf3828, so
-// a handle with the default options stands for that release.
+// TestRollingUpgrade lets a released build and one with the default options take turns. The digests are those of
+// 2dcf3828, so a handle with tokens=counter stands for that release.
 func TestRollingUpgrade(t *testing.T) {
 	intact := func(string) bool { return false }
 	setNX, repaired, redlock := composeSetNX(intact, false), composeScripts(intact, false), composeRedlock(intact)
@@ -185,8 +185,8 @@ func TestRollingUpgrade(t *testing.T) {
 		t.Errorf("the released scripts have changed: %s", digests)
 	}
 	onEachLeased(t, func(t *testing.T, entry impl.Entry, client *redis.Client) {
-		holder := newLeased(t, entry, FromGoRedis(client), impl.Settings{})
-		rival := newLeased(t, entry, FromGoRedis(client), impl.Settings{Knobs: map[string]string{"tokens": "clock"}})
+		holder := newLeased(t, entry, FromGoRedis(client), impl.Settings{Knobs: map[string]string{"tokens": "counter"}})
+		rival := newLeased(t, entry, FromGoRedis(client), impl.Settings{})
 		var last int64
 		for turn := range 4 {
 			if turn == 3 {

@@ -186,10 +186,13 @@ func TestPubSubHandsOver(t *testing.T) {
 		}
 		all.Wait()
 		close(tokens)
-		for want := int64(2); want < waiters+2; want++ {
-			if got := <-tokens; got != want {
-				t.Errorf("token %d, want %d", got, want)
+		var last int64
+		for range waiters {
+			got := <-tokens
+			if got <= last {
+				t.Errorf("token %d follows %d", got, last)
 			}
+			last = got
 		}
 	})
 }

@@ -51,6 +51,7 @@ until: 10s
 clients: 2
 program: {c1: [lock, write, unlock, repeat 3], c2: [wait 1s, lock until answered, write, unlock]}
 faults: restart redis empty at 500ms
+implementations: {redis/setnx-px: {knobs: {tokens: counter}}}
 until: 5s
 `
 	orphanedNode = `server: zookeeper

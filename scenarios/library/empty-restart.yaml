@@ -1,7 +1,7 @@
 name: empty-restart
 about: >
-  Redis restarts without its data while the lock is held. The lock key and the fencing token counter are both lost, so
-  neither the clients nor the resource can compensate; only persistence prevents this.
+  Redis restarts without its data while the lock is held. The lock key is lost, so a second client acquires the lock too,
+  unless it waits for a lease. Fencing tokens repeat if they come from a counter alone.
 lock: {name: job, lease: 1s}
 clients: 3
 program:
@@ -17,5 +17,5 @@ implementations:
     why: the server lost the lock key
   redis/getset-repaired: &forgotten
     find: {mutual-exclusion: 50}
-    why: the server lost the lock key and the fencing token counter
+    why: the server lost the lock key
   redis/setnx-px: *forgotten

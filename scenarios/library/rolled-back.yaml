@@ -14,5 +14,5 @@ grace: 1500ms
 implementations:
   redis/getset-repaired: &forgotten
     find: {mutual-exclusion: 50}
-    why: the server lost the lock key and the latest fencing tokens
+    why: the server lost the lock key
   redis/setnx-px: *forgotten

@@ -112,13 +112,18 @@ func (l *load) connect(ctx context.Context, opened session, s *scenarios.Scenari
 	[]impl.Lock, error,
 ) {
 	expectation, _ := s.Expects(entry.Name)
+	knobs := map[string]string{}
+	if slices.ContainsFunc(entry.Knobs, func(k impl.Knob) bool { return k.Name == "recovery-wait" }) {
+		knobs["recovery-wait"] = "off" // on a new server it would use up the time, and leave a key
+	}
+	maps.Copy(knobs, expectation.Knobs)
 	locks := make([]impl.Lock, s.Clients)
 	for i := range locks {
 		environment := impl.Environment{Clock: l.clocks[i], Random: cryptorand.Reader, Go: func(f func()) { go f() }}
 		err := opened.connect(ctx, &environment)
 		if err == nil {
 			locks[i], err = entry.New(environment, impl.Settings{
-				Name: opened.lockName(), Lease: s.Lease, Knobs: expectation.Knobs,
+				Name: opened.lockName(), Lease: s.Lease, Knobs: knobs,
 				Owner: impl.Owner{Machine: "28-D2-44-0E-0D-9A", Process: int64(i + 1), Thread: 1},
 			})
 		}

@@ -52,7 +52,7 @@ func TestCausesOfBuiltInLocks(t *testing.T) {
 		race     = `{c1: [lock for 3s, work 200ms, unlock], c2: [wait 50ms, lock for 3s, unlock]}`
 	)
 	for _, test := range []struct{ lock, program, fault, more, want string }{
-		{"redis/locker", together, failover, "replicas: 1", "overlap/pattern/replica-behind"},
+		{"redis/setnx-px", together, failover, "replicas: 1", "overlap/pattern/replica-behind"},
 		{"redis/getset", alone, failover, "replicas: 1", "errors/lost/failover"},
 		{
 			"redis/getset", alone, "restart redis empty in section #1 of c1", "",

@@ -33,8 +33,8 @@ func TestEachFaultDoesHarm(t *testing.T) {
 		"server-clock":  {"redis/locker", Overlap, "zk/locker"},
 		"expiry-race":   {"redis/getset", Overlap, "redis/getset-repaired"},
 		"server-outage": {"redis/locker:replicas=2", Stuck, "redis/locker:replicas=1"},
-		"failover":      {"redis/locker:replicas=1", Overlap, "zk/locker"},
-		"data-loss":     {"redis/locker:replicas=1", Overlap, "redis/locker:grace=on:replicas=1"},
+		"failover":      {"redis/locker", Overlap, "redis/locker:replicas=1"},
+		"data-loss":     {"redis/setnx-px", Overlap, "redis/locker"},
 		// Only a lock that waits a lease before it enters survives this, and no built-in one on ZooKeeper does.
 		"session-expiry": {"zk/fair-repaired", Overlap, ""},
 		// No lock with a short first deadline survives catching-up. TestAgreesWithRealServers has the other forms.
@@ -66,10 +66,10 @@ func TestCells(t *testing.T) {
 		{"zk/fair-repaired", "isolated-server", "overlap"},
 		{"zk/locker", "data-loss", "overlap refused"},
 		{"zk/fair-repaired", "data-loss", "overlap stuck refused"},
-		{"redis/setnx-px", "data-loss", "overlap stale refused"},
-		{"redis/setnx-px:tokens=clock", "data-loss", "overlap"},
+		{"redis/setnx-px:tokens=counter", "data-loss", "overlap stale refused"},
+		{"redis/setnx-px", "data-loss", "overlap"},
 		{"redis/locker:replicas=2", "none", "ok"},
-		{"redis/locker:replicas=1", "data-loss", "overlap"}, // the replica returns after a loss of power
+		{"redis/locker:recovery-wait=off:replicas=1", "data-loss", "overlap"}, // the replica returns after a loss of power
 		{"redis/setnx-px", "long-work", "gives-up"},
 		{"redis/setnx-px", "pause", "fenced"},
 		{"redis/locker:grace=on:replicas=1", "pause", "fenced"}, // its rival waits for two leases

@@ -28,7 +28,7 @@ func TestDepthDependsOnTheCell(t *testing.T) {
 	}{
 		{DefaultSeeds, "redis/setnx-px", "crash", builtInDrawsPerSeed},
 		{DefaultSeeds + 1, "redis/setnx-px", "crash", DrawsPerSeed},
-		{DefaultSeeds, "redis/setnx-px:tokens=clock", "crash", DrawsPerSeed},
+		{DefaultSeeds, "redis/setnx-px:tokens=counter", "crash", DrawsPerSeed},
 		{DefaultSeeds, "redis/setnx-px", drawnColumn(t, "crash c1 WHEN"), DrawsPerSeed},
 	} {
 		c := planned(t, test.seeds, []string{test.lock}, test.column).Rows[0].Cells[0]

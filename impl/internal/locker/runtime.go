@@ -46,8 +46,15 @@ func NewRuntime(env impl.Environment, options Options) *Runtime {
 }
 
 // Warn logs in the background, so that a slow handler delays no renewal and may call the Locker.
-func (r *Runtime) Warn(message string, args ...any) {
-	if logger := r.options.Logger; logger != nil {
+func (r *Runtime) Warn(message string, args ...any) { r.warn(r.options.Logger, message, args...) }
+
+// WarnAlways is Warn for a missing safeguard. Without a logger it uses the default one.
+func (r *Runtime) WarnAlways(message string) {
+	r.warn(cmp.Or(r.options.Logger, slog.Default()), message)
+}
+
+func (r *Runtime) warn(logger *slog.Logger, message string, args ...any) {
+	if logger != nil {
 		done := r.Track()
 		r.Go(func() {
 			defer done()

@@ -122,7 +122,7 @@ func redisSubject(t *testing.T, locker impl.Entry, replicated bool, ablations ..
 	l.New = func(m *picklock.Machine) (picklock.Mutex, error) {
 		settings := impl.Settings{Name: m.Key(), Lease: m.Lease(), Ablations: ablations}
 		if replicated {
-			settings.Knobs = map[string]string{"replicas": "1"}
+			settings.Knobs = map[string]string{"replicas": "1", "recovery-wait": "off"} // the wait would hide the overlap
 		}
 		lock, err := locker.New(m.Environment(), settings)
 		if err != nil {

@@ -22,9 +22,6 @@ func testSingleOwner[L impl.Lock](
 		if l.Renews {
 			settings.Knobs["renew"] = "on"
 		}
-		if l.Servers <= 1 {
-			settings.Knobs["tokens"] = "clock"
-		}
 		if l.Cluster {
 			settings.Name, env.Redis = "{"+hex.EncodeToString([]byte(m.Key()))+"}", redislock.FromGoRedis(m.Cluster())
 		}

@@ -22,9 +22,10 @@ import (
 type hazard int
 
 const (
-	dataLoss    hazard = iota + 1
-	failover           // to a Redis replica
-	staleServer        // a member of an ensemble answers without a quorum
+	dataLoss     hazard = iota + 1
+	failover            // to a Redis replica
+	twoPrimaries        // a failover, after which the former primary goes on
+	staleServer         // a member of an ensemble answers without a quorum
 )
 
 // lock is a configuration that docs/reference/lockers.md recommends, or a mutant of one.
@@ -50,26 +51,26 @@ type hold struct {
 }
 
 var (
-	renewing      = map[string]string{"renew": "on"}
-	clockLimits   = map[hazard]anomalies{dataLoss: overlap, failover: overlap}
-	counterLimits = map[hazard]anomalies{dataLoss: overlap | staleToken, failover: overlap | staleToken}
+	renewing    = map[string]string{"renew": "on"}
+	clockLimits = map[hazard]anomalies{dataLoss: overlap, failover: overlap, twoPrimaries: overlap}
 
-	setNX = &lock{
-		label: "setnx-px", entry: "redis/setnx-px", options: renewing, connect: redisHandle, limits: counterLimits,
+	counted = &lock{
+		label: "setnx-px+counter", entry: "redis/setnx-px", options: map[string]string{"renew": "on", "tokens": "counter"},
+		connect: redisHandle,
+		limits: map[hazard]anomalies{
+			dataLoss: overlap | staleToken, failover: overlap | staleToken, twoPrimaries: overlap | staleToken,
+		},
 	}
 	redlock = &lock{
 		label: "redlock", entry: "redis/redlock", options: renewing, connect: redisHandle,
 		limits: map[hazard]anomalies{dataLoss: overlap},
 	}
 	redisLocks = []*lock{
-		{label: "locker", entry: "redis/locker", limits: clockLimits, connect: redisLocker()},
-		setNX,
-		{
-			label: "setnx-px+clock", entry: "redis/setnx-px", options: map[string]string{"renew": "on", "tokens": "clock"},
-			limits: clockLimits, connect: redisHandle,
-		},
-		{label: "pubsub", entry: "redis/pubsub", options: renewing, limits: counterLimits, connect: redisHandle},
-		{label: "getset-repaired", entry: "redis/getset-repaired", limits: counterLimits, connect: redisHandle},
+		{label: "locker", entry: "redis/locker", limits: map[hazard]anomalies{twoPrimaries: overlap}, connect: redisLocker()},
+		{label: "setnx-px", entry: "redis/setnx-px", options: renewing, limits: clockLimits, connect: redisHandle},
+		counted,
+		{label: "pubsub", entry: "redis/pubsub", options: renewing, limits: clockLimits, connect: redisHandle},
+		{label: "getset-repaired", entry: "redis/getset-repaired", limits: clockLimits, connect: redisHandle},
 	}
 	replicatedLocks = append([]*lock{{
 		label: "locker+replica", entry: "redis/locker", options: map[string]string{"replicas": "1"},

@@ -126,7 +126,7 @@ func (tr trial) execute(r *rig) (workloads []*workload, injected time.Duration) 
 	}
 
 	awaitEach("before the fault", func(c *client) bool { return c.holder != nil || c.grantedAfter(0) })
-	time.Sleep(r.lease * 3 / 2) // for some renewals
+	time.Sleep(max(r.lease*3/2-time.Since(start), r.lease*2/3)) // for some renewals, also after a recovery wait
 	for try := 0; try < 100 && slices.ContainsFunc(workloads, (*workload).lacksLongHold); try++ {
 		time.Sleep(r.lease / 30) // on a slow machine, holds are lost without a fault
 	}

@@ -34,7 +34,7 @@ var trials = []trial{
 	{on: oneRedis, name: "restarted with its data", fault: restartServers{}, simulated: "restart redis at $0"},
 	{
 		on: oneRedis, name: "restarted empty, holder partitioned", fault: restartServers{empty: true}, forChange: true,
-		simulated: cuts("c1", "redis", silently) + "restart redis empty at $0", hazard: dataLoss, control: setNX,
+		simulated: cuts("c1", "redis", silently) + "restart redis empty at $0", hazard: dataLoss, control: counted,
 	},
 
 	{
@@ -59,10 +59,10 @@ var trials = []trial{
 	{
 		on: sentinel, name: "primary partitioned with the holder", fault: partitionServer{}, available: true,
 		simulated: primaryPartitioned + "fail over redis while the old one goes on for 3.5 leases at $0.5",
-		hazard:    failover, control: setNX,
+		hazard:    twoPrimaries, control: counted,
 	},
 	{
-		on: sentinel, name: "planned failover", fault: planFailover{}, available: true, hazard: failover,
+		on: sentinel, name: "planned failover", fault: planFailover{}, available: true, hazard: twoPrimaries,
 		// go-redis closes its connections when a sentinel announces the new primary.
 		simulated: "fail over redis losing nothing while the old one goes on for 3.5 leases at $0\n" +
 			cuts("c1 c2 c3", "redis", "for 1ms reset at $0.3..$0.7"),
@@ -74,7 +74,8 @@ var trials = []trial{
 	},
 	{
 		on: cluster, name: "primary partitioned with the holder", fault: partitionServer{}, available: true,
-		simulated: primaryPartitioned + "clusterdown redis for 3 leases at $0.7\nfail over redis at $1", hazard: failover,
+		simulated: primaryPartitioned + "clusterdown redis for 3 leases at $0.7\nfail over redis at $1",
+		hazard:    twoPrimaries,
 	},
 	{
 		on: cluster, name: "another shard paused", fault: pauseOtherShard{},

@@ -137,8 +137,8 @@ func TestFlawOfAnOverlap(t *testing.T) {
 		{"redis/getset-classic", "lost-request/silent/first/release-1", cause.ForeignRelease}, // after a harmless race
 		{"redis/getset-classic", "client-skew/back/waiter/wait", cause.SkewedClock},
 		{"redis/getset-repaired!no-validity-check", "pause/after/first/acquire-2", cause.DeadlineOutlastsLease},
-		{"redis/locker", "data-loss/old-clients/first/release-2", cause.ServerLosesHold}, // after a handoff
-		{"redis/locker", "failover/split/worker/work", cause.ReplicaLacksHold},
+		{"redis/locker:recovery-wait=off", "data-loss/old-clients/first/release-2", cause.ServerLosesHold}, // after a handoff
+		{"redis/locker", "failover/rival-reconnects/worker/acquire-2", cause.ReplicaLacksHold},
 		{"zk/fair", "reentry/mixed", cause.ThreadEnters},
 		{"zk/fair", "lost-reply/reset/waiter/acquire-4", cause.ErrorEnters},
 		{"zk/fair", "lost-reply/reset/first/release-1", cause.OwnNodeUnchecked},

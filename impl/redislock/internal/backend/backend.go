@@ -24,6 +24,8 @@ type Config struct {
 	Replicas int
 	Prefix   string
 	Process  string // the holder's name for Inspect
+	// NoRecoveryWait turns off recovery.go. So does a grace period, which covers the same events.
+	NoRecoveryWait bool
 	// Pool is the client whose connections the Locker shares with the application. The catalogue has none, because the
 	// simulator's direct transport has no pool and no pipelines.
 	Pool redis.UniversalClient
@@ -40,6 +42,7 @@ type Backend struct {
 	renewals  *renewals
 	admission admission
 	leftovers *leftovers
+	recovery  recovery
 	grace
 
 	id        string
@@ -98,6 +101,10 @@ func New(r *locker.Runtime, env impl.Environment, c Config, lockKey func(string)
 	}
 	if c.Grace > 0 {
 		b.useLedger()
+	}
+	b.recovery.text = goredis.Millis(c.Lease)
+	if c.NoRecoveryWait || c.Grace > 0 {
+		b.recovery.turnOff()
 	}
 	b.admission.client = c.Pool
 	b.wakeups = newWakeups(r, c.Prefix+id)

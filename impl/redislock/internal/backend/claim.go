@@ -83,53 +83,67 @@ func (c *claim) finish(err error) {
 // scriptReply is the reply to the acquire or release script.
 type scriptReply struct {
 	value    any
+	report   report
 	resent   bool // the script may have run before, and may run again
 	returned bool // false if the request was abandoned
 }
 
 // send runs the acquire or release script. The client does not resend it after ctx has ended.
 func (c *claim) send(ctx context.Context, s *goredis.Script, args ...any) (scriptReply, error) {
-	command := append(make([]any, 0, len(c.head)+1+len(args)), c.head[:]...)
+	command := append(make([]any, 0, len(c.head)+2+len(args)), c.head[:]...)
 	if c.ledger != "" {
 		command[2] = "6"
 		command = slices.Insert(command, 8, any(c.ledger)) // after the five keys
 	}
 	server := goredis.ResendWatcher{Client: c.redis}
-	reply, err := s.Send(ctx, &server, append(command, args...))
+	reply, err := s.Send(ctx, &server, append(append(command, args...), c.recovery.argument()))
 	if c.ledger != "" && goredis.Replied(err, "CROSSSLOT") {
 		err = goredis.ErrGraceOnCluster
 	}
-	return scriptReply{value: reply, resent: server.Resent, returned: true}, err
+	reply, report := c.takeReport(reply)
+	return scriptReply{value: reply, report: report, resent: server.Resent, returned: true}, err
 }
 
-// attempt runs the acquire script once. A refusal is ErrTaken, and with wait it keeps a place in the queue.
+// attempt asks for the lock once, or twice if it finds that a recovery wait is over. A refusal is ErrTaken or
+// ErrGracePeriod, and with wait it keeps a place in the queue.
 func (c *claim) attempt(ctx context.Context, wait bool) (*locker.Grant, position, error) {
 	reply, err := c.ask(ctx, wait)
 	if err != nil {
 		return nil, position{}, err
 	}
-	if token, granted := reply.(int64); granted {
+	if token, granted := reply.value.(int64); granted {
 		grant, err := c.accept(ctx, token, c.Lease)
 		return grant, position{}, err
 	}
-	n, err := goredis.Integers(c.scripts.acquire.Name, reply, 3)
+	n, err := goredis.Integers(c.scripts.acquire.Name, reply.value, 3)
 	if err != nil {
 		return nil, position{}, err
 	}
 	c.took, c.refused = c.runtime.Clock.Since(c.sent), true
 	c.noteRoundTrip(c.took)
-	return nil, position{time.Duration(n[0]) * time.Millisecond, n[1], n[2] == 1}, locker.ErrTaken
+	at := position{time.Duration(n[0]) * time.Millisecond, n[1], n[2] == 1}
+	if reply.report.server == "" || at.rank > 0 { // the first waiter keeps the time for the others
+		return nil, at, locker.ErrTaken
+	}
+	at.ttl, err = c.recoveryLeft(ctx, reply.report)
+	switch {
+	case err != nil:
+		return nil, position{}, err
+	case at.ttl > 0:
+		return nil, at, ErrGracePeriod
+	}
+	return c.attempt(ctx, wait)
 }
 
 // ask sends the request of an attempt, unless the caller's time runs out before a connection is free.
-func (c *claim) ask(ctx context.Context, wait bool) (any, error) {
+func (c *claim) ask(ctx context.Context, wait bool) (scriptReply, error) {
 	slot, err := c.admit(ctx)
 	if err != nil {
-		return nil, err
+		return scriptReply{}, err
 	}
 	if slot.delayed && c.tooLate() {
 		slot.release()
-		return nil, errBacklog
+		return scriptReply{}, errBacklog
 	}
 	var place time.Duration
 	if wait {
@@ -153,7 +167,7 @@ func (c *claim) ask(ctx context.Context, wait bool) (any, error) {
 	if err == nil {
 		c.admission.answered.Store(true)
 	}
-	return reply.value, err
+	return reply, err
 }
 
 // undoLateGrant frees a lock that an abandoned attempt has won in spite of the cleanup, whose tombstone can be dropped.
@@ -242,6 +256,10 @@ func (c *claim) release(ctx context.Context) (gone bool, err error) {
 		reply, err = call(ctx, c.Backend, func(ctx context.Context) (scriptReply, error) {
 			return c.send(ctx, c.scripts.release, c.prefixArg, tombstone)
 		}, nil)
+	}
+	if reply.report.server != "" {
+		// A Locker that gets all its holds by handoff would otherwise never learn that it may hand off too.
+		c.runtime.Go(func() { _, _ = c.recoveryLeft(c.runtime.Context, reply.report) })
 	}
 	return err == nil && reply.value == int64(0) && !reply.resent, err
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
-// ErrGracePeriod is the refusal of a claim that has the lock key, but may not enter yet.
+// ErrGracePeriod is the refusal of a free lock during the recovery wait or a grace period.
 var ErrGracePeriod = fmt.Errorf("%w: a former holder may be at work until the grace period ends", locker.ErrTaken)
 
 // endedTick is a tick of the ledger in which no further renewal can happen; see ledger.go.

@@ -107,7 +107,7 @@ return cursor
 //
 // ARGV[7] is the value of a lock key with which the caller has failed to enter, or empty. That key gets a new token,
 // since a former primary may have given out higher ones in the meantime.
-const ledgerAcquireScript = acquireShortcut + queueHolder + queuePrelude + `
+const ledgerAcquireScript = recoveryPrelude + acquireShortcut + queueHolder + queuePrelude + `
 if holder == ARGV[7] then return grant(id, ARGV[3]) end
 ` + acquireInTurn
 

@@ -73,20 +73,20 @@ end
 // the first place expires, the number of waiters ahead, and 1 if the release may not be announced.
 //
 // ARGV[3] is the lease, and ARGV[4] the TTL of the place, or 0 for a call that does not queue. ARGV[5] is the TTL of
-// the offer, and ARGV[6] the number of the attempt.
-const AcquireScript = acquireShortcut + queueHolder + queuePrelude + acquireInTurn
+// the offer, and ARGV[6] the number of the attempt. recoveryPrelude has one further argument, and can wrap the reply.
+const AcquireScript = recoveryPrelude + acquireShortcut + queueHolder + queuePrelude + acquireInTurn
 
 // acquireShortcut does for an idle name what grant would do. It tolerates an ACL that was written for an earlier
 // release and forbids EXISTS.
 const acquireShortcut = `
-if redis.pcall('EXISTS', KEYS[1], KEYS[2], KEYS[5]) == 0 then
+if redis.pcall('EXISTS', KEYS[1], KEYS[2], KEYS[5]) == 0 and not recovering() then
   local time = redis.call('TIME')
   local text = time[1] .. string.sub('00000' .. time[2], -6)
   local token = tonumber(text)
   if token > tonumber(redis.call('GET', KEYS[4]) or 0) then
     redis.call('SET', KEYS[4], text, 'PX', ARGV[2])
     redis.call('SET', KEYS[1], ARGV[1] .. ' ' .. text, 'PX', ARGV[3])
-    return token
+    return reply(token)
   end
 end
 `
@@ -100,12 +100,12 @@ if mine then
 end
 local head, ttl
 if holder then ttl = redis.call('PTTL', lock) else head, ttl = first() end
-if not holder and (not head or head == id) then
+if not holder and not recovering() and (not head or head == id) then
   local token = grant(id, ARGV[3])
   if head then leave(id) end
-  return token
+  return reply(token)
 end
-if ARGV[4] == '0' then return {ttl, 0, 0} end
+if ARGV[4] == '0' then return reply({ttl, 0, 0}) end
 local rank = redis.call('ZRANK', queue, id)
 if not rank then
   rank = redis.call('ZCARD', queue)
@@ -114,7 +114,7 @@ end
 redis.call('PEXPIRE', queue, retention)
 redis.call('HSET', places, id, integer(now() + ARGV[4]), id .. ' offer', integer(now() + ARGV[5]) .. ' ' .. ARGV[6])
 redis.call('PEXPIRE', places, retention)
-return {ttl, rank, tonumber(redis.call('HGET', places, 'unannounced') or 0) > now() and 1 or 0}
+return reply({ttl, rank, tonumber(redis.call('HGET', places, 'unannounced') or 0) > now() and 1 or 0})
 `
 
 // releaseScript removes an ID as holder or waiter, and hands a free lock to the next waiter. It returns 1 if the ID
@@ -123,13 +123,16 @@ return {ttl, rank, tonumber(redis.call('HGET', places, 'unannounced') or 0) > no
 // The waiter's key lasts only as long as its offer, so a dead waiter blocks the lock no longer than its place would.
 // The message is "ID token ttl attempt", or only the ID if the waiter has to ask.
 //
+// A holder's handoff is subject to the recovery wait too. If the release is resent after a failover, it can find its
+// key on a replica that has missed both the first copy and the next hold.
+//
 // The first write is a removal, which Redis allows when it is out of memory. PUBLISH may be forbidden.
 const releaseScript = queueHolder + `
 if mine then
   redis.call('DEL', KEYS[1])
   if ARGV[4] == '0' and redis.call('ZCARD', KEYS[2]) == 0 then return 1 end
 end
-` + queuePrelude + `
+` + recoveryPrelude + queuePrelude + `
 if not mine then leave(id) end
 if ARGV[4] == '1' then
   redis.call('ZADD', ended, integer(micros()), id)
@@ -140,7 +143,7 @@ local head = (mine or not holder) and first()
 if head then
   local message = head
   local expiry, attempt = string.match(redis.call('HGET', places, head .. ' offer') or '', '^(%d+) (%d+)$')
-  if expiry and expiry - now() > 0 then
+  if expiry and expiry - now() > 0 and not recovering(mine) then
     local ttl = integer(expiry - now())
     message = head .. ' ' .. integer(grant(head, ttl)) .. ' ' .. ttl .. ' ' .. attempt
     leave(head)
@@ -150,7 +153,7 @@ if head then
     redis.call('PEXPIRE', places, retention)
   end
 end
-return mine and 1 or 0
+return reply(mine and 1 or 0)
 `
 
 // RenewScript returns {1} if the lock key has the value ARGV[1], and then gives it the TTL ARGV[2]. It compares the
@@ -179,14 +182,15 @@ return {redis.call('GET', KEYS[1]) or '', waiters}
 // routed to a replica.
 const holderScript = `return redis.call('GET', KEYS[1]) or redis.call('ZRANGE', KEYS[2], 0, 0)[1] or ''`
 
-type queueScripts struct{ acquire, release, renew, inspect, holder *goredis.Script }
+type queueScripts struct{ acquire, release, renew, inspect, holder, recovery *goredis.Script }
 
 func newQueueScripts() queueScripts {
 	return queueScripts{
-		acquire: goredis.NewScript("the acquire script", AcquireScript),
-		release: goredis.NewScript("the release script", releaseScript),
-		renew:   goredis.NewScript("the renewal script", RenewScript),
-		inspect: goredis.NewScript("the inspection script", inspectScript),
-		holder:  goredis.NewScript("the holder script", holderScript),
+		acquire:  goredis.NewScript("the acquire script", AcquireScript),
+		release:  goredis.NewScript("the release script", releaseScript),
+		renew:    goredis.NewScript("the renewal script", RenewScript),
+		inspect:  goredis.NewScript("the inspection script", inspectScript),
+		holder:   goredis.NewScript("the holder script", holderScript),
+		recovery: goredis.NewScript("the recovery script", recoveryScript),
 	}
 }

@@ -21,7 +21,9 @@ var loads = []load{
 func startServers(b *testing.B) *servers {
 	logging.Disable()
 	network := realserver.NewNetwork(b)
+	started := time.Now()
 	s := &servers{redis: network.Redis().Direct, zooKeeper: network.ZooKeeper(2 * time.Second).Direct}
+	time.Sleep(time.Until(started.Add(lease + 2*time.Second))) // outlasts the Redis Locker's recovery wait
 	for _, lib := range slices.Concat(backends...) {
 		loads[1].measure(b, s, lib) // lets the JVM compile
 	}

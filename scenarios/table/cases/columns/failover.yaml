@@ -51,6 +51,14 @@ compare:
     draw: any-work
     server: redis
     faults: fail over server while the old one goes on for LENGTH WHEN
+  # The holder stays with the old primary, while a rival reconnects and waits out a lease on the new one.
+  - name: rival-reconnects
+    server: redis
+    situations: [worker]
+    during: [acquire, work]
+    faults: |
+      fail over server while the old one goes on for 3 leases WHEN
+      cut c2-server for 10ms reset at 0.09 leases
   # The tokens have risen by then.
   - name: used
     server: redis
