@@ -54,7 +54,7 @@ func getSetEntry() impl.Entry {
 }
 
 // Deprecated: NewGetSet makes a handle on the published lock, which keeps its bugs for study. Use [New].
-func NewGetSet(env impl.Environment, settings impl.Settings) (*GetSet, error) {
+func NewGetSet(env impl.Environment, settings impl.Settings) (*GetSet, error) { //nolint:revive // deprecated
 	entry := getSetEntry()
 	if err := checkSettings(entry, env, settings); err != nil {
 		return nil, err

@@ -62,7 +62,7 @@ func fairEntry() impl.Entry {
 }
 
 // Deprecated: NewFair makes a handle on the published lock, which keeps its bugs for study. Use [Connect].
-func NewFair(env impl.Environment, settings impl.Settings) (*Fair, error) {
+func NewFair(env impl.Environment, settings impl.Settings) (*Fair, error) { //nolint:revive // deprecated
 	p, knobs, err := newPlace(fairEntry(), env, settings, locker.NeedGo)
 	if err != nil {
 		return nil, err

@@ -38,7 +38,7 @@ func goZooKeeperEntry() impl.Entry {
 }
 
 // Deprecated: NewGoZooKeeper makes a handle on the library's lock, which never reports a loss. Use [Connect].
-func NewGoZooKeeper(env impl.Environment, settings impl.Settings) (*GoZooKeeper, error) {
+func NewGoZooKeeper(env impl.Environment, settings impl.Settings) (*GoZooKeeper, error) { //nolint:revive // deprecated
 	entry := goZooKeeperEntry()
 	p, _, err := newPlace(entry, env, settings, locker.NeedGo)
 	if err != nil {

@@ -40,7 +40,7 @@ func pollingEntry() impl.Entry {
 }
 
 // Deprecated: NewPolling makes a handle on the polling lock, which keeps its bugs for study. Use [Connect].
-func NewPolling(env impl.Environment, settings impl.Settings) (*Polling, error) {
+func NewPolling(env impl.Environment, settings impl.Settings) (*Polling, error) { //nolint:revive // deprecated
 	p, knobs, err := newPlace(pollingEntry(), env, settings, locker.NeedGo|locker.NeedClock)
 	if err != nil {
 		return nil, err

@@ -136,7 +136,8 @@ func (s *server) infoValues() map[string]any {
 		"server_time_usec": s.clock.micros, "uptime_in_seconds": uptime, "uptime_in_days": uptime / (24 * 3600),
 		"rdb_last_save_time": s.life.began / 1000, "connected_clients": len(s.conns), "blocked_clients": len(s.blocked),
 		"total_connections_received": s.lastID, "total_commands_processed": s.life.commands,
-		"evicted_keys": s.life.evictions, "second_repl_offset": either(s.life.formerReplicationID == "", -1, s.life.formerEnd),
+		"second_repl_offset": either(s.life.formerReplicationID == "", -1, s.life.formerEnd),
+		"evicted_keys":       s.life.evictions,
 	}
 }
 
