@@ -56,8 +56,8 @@ func draw(w io.Writer, model porcupine.Model, operations []porcupine.Operation) 
 	return true, porcupinepage.Write(w, drawn.Bytes())
 }
 
-// drawHolds writes the page of the hold model. It has the latest claims up to a conflict, and those that are still open.
-// If that makes too many, their waits are left out.
+// drawHolds writes the page of the hold model. It has the latest claims up to a conflict, and those that are still
+// open. If that makes too many, their waits are left out.
 func (tl *Timeline) drawHolds(w io.Writer, log *lockLog, conflict *claim) (written bool, err error) {
 	end := 1
 	for &log.claims[end-1] != conflict {

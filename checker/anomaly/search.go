@@ -116,7 +116,7 @@ func (r *Report) illegalLength(s stretch) (length int, checked bool) {
 // decide checks holds against a lock whose holds can expire, and returns the operations that gave the result.
 //
 // If there are too many orders to try, a smaller search can still prove one answer. An order that moves only some of
-// the grants is also an order of the history. And if some holds have no legal order, further holds do not give them one.
+// the grants is also an order of the history. And if some holds have no legal order, more holds do not give them one.
 func decide(model porcupine.Model, holds []*hold) (porcupine.CheckResult, []porcupine.Operation) {
 	operations := operationsOf(holds, always)
 	if result := bounded.Check(model, operations); result != porcupine.Unknown {

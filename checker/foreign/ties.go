@@ -32,7 +32,7 @@ const (
 
 // orderTie keeps the order within each process, and otherwise lets calls begin early and return late.
 //
-// Say at 9 ms process 1 is granted the lock and calls a write, and process 0 returns from a write and calls its release.
+// Say at 9 ms process 1 gets the lock and calls a write, and process 0 returns from a write and calls its release.
 // Neither call can precede both returns. So a hold that ends at this time comes first, then each one that begins and
 // ends at it, and last those that go on.
 func orderTie(tie []*entry) (moved bool) {

@@ -20,8 +20,8 @@ func ParseTimeUnit(name string) (time.Duration, error) {
 	return 0, fmt.Errorf("unknown unit %q: want ns, us, ms or s", name)
 }
 
-// NoteTimeUnit refuses a unit that cannot apply to the file. Without one, it notes the assumption of nanoseconds and the
-// resulting span, by which a wrong unit shows.
+// NoteTimeUnit refuses a unit that cannot apply to the file. Without one, it notes the assumption of nanoseconds and
+// the resulting span, by which a wrong unit shows.
 func (r *Recording) NoteTimeUnit() error {
 	hasTimes := r.Format != Picklock && !r.Assumed.Has(NoTimes)
 	switch {

@@ -45,7 +45,8 @@ func measureCompare(b *testing.B, args ...string) {
 
 func costOfCompare(b *testing.B, checkout string, args ...string) (seconds, megabytes float64) {
 	b.Helper()
-	return costOf(b, exec.Command(buildCommand(b, checkout), append([]string{"compare", "--out", b.TempDir()}, args...)...))
+	args = append([]string{"compare", "--out", b.TempDir()}, args...)
+	return costOf(b, exec.Command(buildCommand(b, checkout), args...))
 }
 
 func buildCommand(b *testing.B, checkout string) string {

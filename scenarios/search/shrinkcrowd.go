@@ -10,8 +10,8 @@ import (
 // crowd is the number of clients above which there is no budget for removing them one by one.
 const crowd = 8
 
-// dropCrowd removes, in halves, the clients that neither the violation nor a fault names. It comes first, since it makes
-// all further runs cheap.
+// dropCrowd removes, in halves, the clients that neither the violation nor a fault names. It comes first, since it
+// makes all further runs cheap.
 func (r *shrinking) dropCrowd() {
 	if r.best.Scenario.Clients <= crowd {
 		return
