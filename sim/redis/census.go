@@ -31,7 +31,7 @@ func (m *Machine) Contents() map[string]Stored {
 			continue
 		}
 		for _, key := range db.Keys() {
-			s := Stored{Value: valueText(db, key)}
+			s := Stored{Value: valueText(db, key, membersOf(db, key))}
 			switch s.Deadline = m.lastMillisecond(db, key); db.Type(key) {
 			case "list":
 				members, _ := db.List(key)
@@ -79,7 +79,7 @@ func (m *Machine) MemberNames(key string) (names []string) {
 func (m *Machine) Values(key string) (all []Member) {
 	for _, db := range m.dbs[:databases] {
 		if db != nil && db.Type(key) == "string" {
-			all = append(all, Member{Value: valueText(db, key)})
+			all = append(all, Member{Value: valueText(db, key, membersOf(db, key))})
 		} else if db != nil {
 			all = append(all, membersOf(db, key)...)
 		}

@@ -40,7 +40,8 @@ func (m *Machine) InspectKeys(visit func(Key)) (millis int64) {
 			continue
 		}
 		for _, key := range db.Keys() {
-			k := Key{Name: keyOf{i, key}.name(), Type: db.Type(key), Text: valueText(db, key), Members: membersOf(db, key)}
+			k := Key{Name: keyOf{i, key}.name(), Type: db.Type(key), Members: membersOf(db, key)}
+			k.Text = valueText(db, key, k.Members)
 			k.Deadline = m.lastMillisecond(db, key)
 			k.FieldDeadlines, _ = m.fieldDeadlines(db, key)
 			visit(k)
@@ -97,19 +98,20 @@ func membersOf(db *miniredis.RedisDB, key string) (members []Member) {
 			names = append(names, entry.ID)
 		}
 	}
+	members = slices.Grow(members, len(names))
 	for _, name := range names {
 		members = append(members, Member{name, value(name)})
 	}
 	return members
 }
 
-func valueText(db *miniredis.RedisDB, key string) string {
+func valueText(db *miniredis.RedisDB, key string, members []Member) string {
 	kind := db.Type(key)
 	if kind == "string" {
 		value, _ := db.Get(key)
 		return value
 	}
-	return membersText(kind, membersOf(db, key))
+	return membersText(kind, members)
 }
 
 // WithoutFields is a hash as it will be once the fields have expired whose deadlines are up to the given one.

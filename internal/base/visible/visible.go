@@ -74,6 +74,9 @@ func Short(text string) string {
 }
 
 func acts(r rune) bool {
+	if ' ' <= r && r <= '~' { // spares most characters the search in Unicode's tables
+		return false
+	}
 	return r != '\n' && r != '\t' && (unicode.IsControl(r) || unicode.Is(unicode.Cf, r) || r == 0x2028 || r == 0x2029 ||
 		r == 0xfffe || r == 0xffff)
 }

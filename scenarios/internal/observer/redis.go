@@ -173,6 +173,7 @@ func (s *redisServer) inspect(afterCommand bool) []evidence.Change {
 
 func valueOf(k redis.Key) *evidence.Value {
 	v := &evidence.Value{Data: text(k.Text), Deadline: k.Deadline, Collection: k.Type != "string" && k.Type != "hll"}
+	v.Members = slices.Grow(v.Members, len(k.Members))
 	for _, m := range k.Members {
 		member := evidence.Member{Name: text(m.Name), Value: text(m.Value), Deadline: k.FieldDeadlines[m.Name]}
 		v.Members = append(v.Members, member)
