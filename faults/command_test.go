@@ -1,6 +1,28 @@
 package faults
 
-import "testing"
+import (
+	"strings"
+	"testing"
+
+	"github.com/picklock-dev/picklock/sim"
+)
+
+func TestTriggerMatchesTheSetThatReplacesACommand(t *testing.T) {
+	for request, want := range map[string]string{
+		"SETNX job 1": "SETNX", "set job 1 px 100 nx": "SET SETNX", "SET job 1 GET": "SET GETSET",
+		"SET job 1 GET NX": "SET SETNX", "SET job nx": "SET", "SET nx 1 XX": "SET", "ZADD job 1 NX": "",
+	} {
+		var got []string
+		for _, pattern := range []string{"SET", "SETNX", "GETSET"} {
+			if commandOf(&sim.Message{Args: strings.Fields(request)}).matches(pattern) {
+				got = append(got, pattern)
+			}
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("%q matches %q, want %q", request, got, want)
+		}
+	}
+}
 
 func TestRequestByCommand(t *testing.T) {
 	for text, want := range map[string]string{

@@ -2,7 +2,6 @@ package faults
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/sim"
@@ -18,7 +17,7 @@ type Injector struct {
 	options InjectorOptions
 	armed   []*armedFault
 	waiting int                        // faults that have not struck
-	last    map[pair]string            // the command that a client sent last to a server
+	last    map[pair]command           // what a client sent last to a server
 	cuts    map[*sim.Link]map[bool]int // how many faults cut a link right now, by Silent
 	holds   map[hold]int               // how many faults keep a machine as it is
 	conns   map[uint64]*conn
@@ -97,7 +96,7 @@ type pair struct{ client, server string }
 // NewInjector arms a plan. Faults for an instant are queued at once; the others wait for what Tap sees.
 func NewInjector(world *sim.World, plan Plan, options InjectorOptions) *Injector {
 	i := &Injector{
-		world: world, options: options, last: map[pair]string{}, cuts: map[*sim.Link]map[bool]int{}, holds: map[hold]int{},
+		world: world, options: options, last: map[pair]command{}, cuts: map[*sim.Link]map[bool]int{}, holds: map[hold]int{},
 		conns: map[uint64]*conn{}, leases: map[leaseKey]*leaseEnd{}, stalls: map[*sim.Node]*stalls{},
 	}
 	if !plan.any(func(t Trigger) bool { return t.Call != 0 }) {
@@ -159,7 +158,7 @@ func (i *Injector) Tap(point sim.Point, m *sim.Message) {
 		}
 	}
 	if point == sim.PointSend && len(m.Args) > 0 {
-		i.last[pair{m.Client().Name(), m.Server().Name()}] = m.Command()
+		i.last[pair{m.Client().Name(), m.Server().Name()}] = commandOf(m)
 	}
 }
 
@@ -258,14 +257,10 @@ func (i *Injector) fits(a *armedFault, trigger *Trigger, m *sim.Message) bool {
 		}
 		return trigger.Call.Covers(i.purpose.call) && trigger.Request == place
 	}
-	if !matches(trigger.Command, m.Command()) {
+	if !commandOf(m).matches(trigger.Command) {
 		return false
 	}
-	return trigger.Moment != BetweenRequests || matches(trigger.Previous, i.last[pair{client, m.Server().Name()}])
-}
-
-func matches(pattern, command string) bool {
-	return pattern == AnyCommand && command != "" || strings.EqualFold(pattern, command)
+	return trigger.Moment != BetweenRequests || i.last[pair{client, m.Server().Name()}].matches(trigger.Previous)
 }
 
 func (i *Injector) resolve(ref NodeRef) string {
