@@ -52,7 +52,7 @@ func (l *Link) dropsPacket() bool {
 // sendPacket makes the first attempt to send a message.
 func (w *World) sendPacket(m *Message) {
 	e := m.from
-	dropped := e.link.dropsPacket()
+	dropped := !m.free && e.link.dropsPacket()
 	if !dropped && len(e.segments) == 0 || m.lost {
 		w.travel(e.link, m)
 		return

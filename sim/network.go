@@ -61,6 +61,7 @@ type Message struct {
 	lost      bool
 	reset     bool
 	vanished  bool   // see Vanish
+	free      bool   // see IsFree
 	abandoned bool   // its sender lost its power before resendAt
 	first     bool   // it begins the requests of its connection
 	numbered  bool   // Args, Reply and Number are set
@@ -225,6 +226,8 @@ type conn struct {
 	client, server end
 	request        []string // the last request that was executed: what the next reply answers
 	begun          bool     // the client has written to it
+
+	isGreeting func(request []string) bool // nil unless a free handshake is under way
 }
 
 // end is one side of a connection, on one incarnation of a machine.
@@ -329,6 +332,7 @@ func (w *World) identify(m *Message) {
 		m.from.sent++
 		m.Number = m.from.sent
 	}
+	c.followHandshake(m)
 	w.tell(FateWritten, m)
 }
 
@@ -353,12 +357,15 @@ func (w *World) travel(l *Link, m *Message) {
 		return
 	}
 	now := w.now.Load()
-	latency := l.stream.Duration(l.latency)
-	if w.config.Scheduler != nil && now >= 0 {
+	var latency time.Duration
+	if !m.free {
+		latency = l.stream.Duration(l.latency)
+	}
+	if w.config.Scheduler != nil && now >= 0 && !m.free {
 		latency = w.depart(l, m, latency, l.extra+m.delay)
 	}
 	latency = max(latency+l.extra+m.delay, 0)
-	if now < 0 {
+	if now < 0 || m.free {
 		latency = 0
 	}
 	if l.cut && l.reset {
@@ -818,6 +825,7 @@ func (c *conn) begin() {
 	w := e.node.world
 	w.conns++
 	c.id = w.conns
+	c.takeHandshake()
 	e.link, c.server.link = w.Link(e.node, c.server.node), w.Link(c.server.node, e.node)
 	e.node.ends = append(e.node.ends, e)
 	if e.direct != nil {

@@ -277,6 +277,7 @@ type Process struct {
 	cancel      context.CancelCauseFunc
 	dead        atomic.Bool
 	afterDeath  atomic.Int64
+	handshakes  []handshake  // see GrantHandshake
 	running     []*goroutine // guarded by World.mutex
 	launched    uint64       // goroutines so far; guarded by World.mutex
 	active      []*timer     // guarded by World.mutex

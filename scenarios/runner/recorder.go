@@ -55,6 +55,8 @@ type recorder struct {
 	injector *faults.Injector // where a fault waits for the end of a lease
 	// requests is when a Redis machine executed a command of a client, from simulated time 0 on.
 	requests []time.Duration
+	// inHandshake says that the request which has arrived last is free, and so is not among them.
+	inHandshake bool
 	// wakeUps is when one has woken a client, as often as it has.
 	wakeUps []time.Duration
 	// nodeRequests is when ZooKeeper executed a request of a job or a loop.
@@ -129,7 +131,7 @@ func (r *recorder) phase(f string) {
 func (r *recorder) counting(record func(redis.Executed)) func(redis.Executed) {
 	return func(e redis.Executed) {
 		if now := r.world.Now(); now >= 0 && !r.closed && r.clients[e.Conn] != nil {
-			if !e.Nested {
+			if !e.Nested && !r.inHandshake {
 				r.requests = append(r.requests, now)
 			}
 			for range e.Woken {

@@ -162,6 +162,7 @@ func (r *redises) failScript(machine string, conn uint64, n int64, strike func()
 const redisPort = ":6379"
 
 func (r *redises) connect(c *client, environment *impl.Environment, _ []*client) (link, error) {
+	r.grantHandshakes(c)
 	links := redisLinks{client: c, servers: r}
 	if r.cluster != nil {
 		environment.Servers = slices.Clone(r.seedNodes)
@@ -215,6 +216,9 @@ func (c *client) redis(machine string, dial dialFunc) (server impl.Redis, open f
 	options := RedisOptions(c.machineContext(), dial, machine+redisPort)
 	wire := NewRedisClient(c.machineContext(), options)
 	context.AfterFunc(c.process.Context(), func() { _ = wire.Close() }) // or it goes on dialing a server that is gone
+	if c.run.rules.freeHandshakes { // it connects when a user's client would, so a fault can break neither one earlier
+		return redislock.FromGoRedis(wire), func(context.Context) {}
+	}
 	return redislock.FromGoRedis(wire), func(ctx context.Context) { _ = wire.Ping(ctx).Err() }
 }
 

@@ -16,6 +16,7 @@ type rules struct {
 	reconnectsEagerly bool // a client redials a standalone ZooKeeper at once, where the library waits for a second
 	clientDefaults    bool // go-redis keeps its own timeouts and retries
 	ownConnections    bool // a built-in lock opens the connection that its users have
+	freeHandshakes    bool // a client's first connection to Redis costs nothing, see handshake.go
 	locksOnly         bool // jobs and loops are refused
 
 	// Shortcuts.
@@ -60,7 +61,10 @@ var ruleRows = []ruleRow{
 		r.paces, r.oversleepsTimers, r.keepsOverlaps, r.endsWithClients = false, true, true, true
 	}},
 	// "unexcused": a measurement. rulesOf adds the table's results for a lock.
-	{func(s *scenarios.Scenario) bool { return s.Unexcused }, (*rules).withoutHelp},
+	{func(s *scenarios.Scenario) bool { return s.Unexcused }, func(r *rules) {
+		r.withoutHelp()
+		r.freeHandshakes = !r.ownConnections
+	}},
 	// "grants": a steady load, which is stopped in full flow and takes no shortcut.
 	{func(s *scenarios.Scenario) bool { return s.Grants > 0 }, func(r *rules) {
 		r.oversleeps, r.paces, r.endsAtFlood, r.limitsSteps = false, false, false, false

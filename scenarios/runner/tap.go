@@ -42,7 +42,7 @@ func (r *run) tap(point sim.Point, m *sim.Message) {
 		r.endRedials(m)
 		r.noteReply(m)
 	}
-	if r.injector != nil {
+	if r.injector != nil && !m.IsFree() {
 		r.injector.Tap(point, m)
 	}
 	r.observer.Tap(point, m, request)
@@ -50,6 +50,7 @@ func (r *run) tap(point sim.Point, m *sim.Message) {
 		r.logAsked(m)
 	}
 	if point == sim.PointArrive {
+		r.recorder.inHandshake = m.IsFree()
 		if !isHousekeeping(m) {
 			r.recorder.log.Arrive(m.Conn())
 			r.recording.gap.arrived(m.Client().Name(), r.world.Now())
