@@ -197,6 +197,7 @@ func (tl *Timeline) Overlaps(lock string) (all []Overlap) {
 // undefined says why a property has no meaning for this kind of lock; "" if it has.
 func (tl *Timeline) undefined(p Property, guarantees Guarantees) string {
 	switch {
+	case p == Clobber && tl.measuresOverwrites():
 	case tl.Header.Opaque && probedOnly(p):
 		return "the recovery check did not probe it"
 	case tl.Header.Opaque && slices.Contains(ofRecords, p):

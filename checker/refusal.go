@@ -279,6 +279,9 @@ func (tl *Timeline) phantom(log *lockLog, o *operation, fact int, f *findings) {
 // end. Whoever overwrites a live record and is let in by just that got a grant too many, which is the matter of
 // GrantExclusivity.
 func (tl *Timeline) judgeClobber(_ Options, f *findings) Verdict {
+	if tl.Header.Opaque {
+		return tl.observedClobber(f)
+	}
 	told, met := false, 0
 	for _, log := range tl.locks {
 		told = told || len(log.facts) > 0

@@ -17,6 +17,11 @@ func (l *lock) isOpaque() bool {
 	return len(l.facts) == 0 && slices.ContainsFunc(l.requests, func(r *history.Event) bool { return r.Call != 0 })
 }
 
+// IsInferred reports whether the writes of a black box can show the pattern.
+func (m Mechanism) IsInferred() bool {
+	return m.Ref[0] == 'L' || slices.Contains([]string{"R1", "R3", "R9", "R10", "R12", "R14", "R19", "R35", "R37"}, m.Ref)
+}
+
 // inference is the codes of some bug patterns, the best first, and the versions that show them.
 type inference struct {
 	codes    []string
@@ -115,6 +120,8 @@ func (l *lock) inferReplaced(b ledger.Breach) inference {
 		return infer(v, "L6") // the GETSET need not have been in a race: a wrong clock can make any key look expired
 	case b.Rival != nil && len(b.Rival.Writes) > 0 && b.Rival.Writes[0].Writer == v.By:
 		return infer(v, "L6") // this GETSET was the last write of an acquire that succeeded, so it need not have lost
+	case b.Rival != nil && len(b.Rival.Writes) > 0 && b.Rival.Writes[0].Writer.Runs(v.Key, "GETSET"):
+		return infer(v, "L6") // the rival has won by a later takeover, and not as the owner of what a loser left
 	case b.Own.By.Runs(v.Key, "GETSET"):
 		return infer(v, "R1", "L6")
 	}
