@@ -77,7 +77,7 @@ var judges = []propertyJudge{
 	{MutualExclusion, "no two clients believe at one time that they hold the lock", (*Timeline).judgeExclusion},
 	{OneLeader, "no two clients lead at one time", (*Timeline).judgeLeaders},
 	{GrantExclusivity, "the server never has two grants at once", (*Timeline).judgeGrants},
-	{Linearizability, "the results are those of one lock object", (*Timeline).judgeResults},
+	{Linearizability, "all calls fit one lock, refusals and releases too", (*Timeline).judgeResults},
 	{ReleaseByOwner, "no client releases another's hold", (*Timeline).judgeRelease},
 	{Errors, "no call fails without a fault", (*Timeline).judgeFailures},
 	{Renewal, "without a fault, a renewed hold lasts until its release", (*Timeline).judgeRenewal},

@@ -182,5 +182,11 @@ func title(header *history.Header, property checker.Property) string {
 	if header.Implementation != "" {
 		run = append(run, header.Implementation)
 	}
-	return strings.TrimSuffix(string(property)+" violated: "+strings.Join(run, ", "), ": ")
+	name := string(property)
+	if property == checker.Linearizability && header.HasTableResults() {
+		name += " of the grants"
+	} else if property == checker.Linearizability {
+		name += " of all calls"
+	}
+	return strings.TrimSuffix(name+" violated: "+strings.Join(run, ", "), ": ")
 }

@@ -105,7 +105,7 @@ func (v Porcupine) Sentences() (lines []string) {
 	words := map[checker.Result]string{
 		checker.Violated: "is violated", checker.Holds: "holds", checker.Unknown: "was not checked",
 	}
-	names := []string{"Mutual exclusion", "Linearizability"}
+	names := []string{"Mutual exclusion", "Linearizability of the grants"}
 	for i, one := range v.Both() {
 		lines = append(lines, visible.Line(fmt.Sprintf("%s %s: %s.", names[i], words[one.Result], one.Why)))
 	}

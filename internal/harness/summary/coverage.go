@@ -60,7 +60,8 @@ func ofLock(rows []*campaign.Row) []string {
 			sums[p.Property] = sum
 		}
 	}
-	lines := []string{fmt.Sprintf("Porcupine checked %d of %d histories for mutual exclusion and linearizability",
+	lines := []string{fmt.Sprintf(
+		"Porcupine checked %d of %d histories for mutual exclusion and linearizability of all calls",
 		min(sums[checker.MutualExclusion].Porcupine, sums[checker.Linearizability].Porcupine), seeds)}
 	if sum := sums[checker.Linearizability]; sum.Excused > 0 {
 		lines = append(lines, fmt.Sprintf("%d of %d refusals, queries and extensions were checked; a fault or a call of "+

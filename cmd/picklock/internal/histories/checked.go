@@ -170,6 +170,9 @@ func (c *checked) write(out io.Writer) {
 	if c.overlap != nil {
 		fmt.Fprintln(out, "  as in compare, nothing is excused")
 	}
+	if scope := c.linearizabilityScope(); scope != "" {
+		fmt.Fprintln(out, "  linearizability is that of", scope)
+	}
 	for _, assumed := range c.Assumed {
 		cli.WriteLine(out, "  assumed: ", assumed)
 	}
@@ -185,6 +188,19 @@ func (c *checked) write(out io.Writer) {
 			fmt.Fprintf(out, "  and %d more\n", v.Found-len(listed))
 		}
 	}
+}
+
+// linearizabilityScope says which of the two kinds of linearizability a lock's verdict is about; "" if it has none.
+func (c *checked) linearizabilityScope() string {
+	shown := c.shownVerdicts()
+	i := slices.IndexFunc(shown, func(v checker.Verdict) bool { return v.Property == checker.Linearizability })
+	switch {
+	case i < 0 || c.Object != foreign.Lock || c.history.Header.ServerOnly:
+		return ""
+	case c.overlap != nil && shown[i].Why == c.overlap.Both()[1].Why:
+		return "the grants, as in compare"
+	}
+	return "all calls, as in a CI check"
 }
 
 // references names the events of a violation, its cause and the last event's error.
