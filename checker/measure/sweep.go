@@ -37,8 +37,8 @@ type SweepRun struct {
 	// RoundTrip is that of the real server to which the scenario was fitted; 0 = it was not.
 	RoundTrip time.Duration
 	Workload  *Workload // nil = unknown
-	// MissedFault says that a varied fault was not injected, because its trigger did not occur in time.
-	MissedFault bool
+	// MissedFaults are those of Workload.Faults that were not injected, because their trigger did not occur in time.
+	MissedFaults []string
 	// Unchecked lists the words of Find that are not checked for this lock.
 	Unchecked []string
 	// Undecided lists the words of Find for which the checker gave up. Unexercised lists those whose property the run
@@ -51,6 +51,9 @@ type SweepRun struct {
 	// ScenarioText is the scenario as it was run, with the varied values. With Seed, it repeats the run.
 	ScenarioText string
 }
+
+// VariedFault stands among SweepRun.MissedFaults for the fault that the sweep varies.
+const VariedFault = "varied"
 
 // Workload is what the clients of a run do, as far as a comparison of locks depends on it.
 type Workload struct {

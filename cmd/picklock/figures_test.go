@@ -48,8 +48,13 @@ func TestFigurePages(t *testing.T) {
 // writeShownFiles saves the blocks that begin with a file's name, and finds a Python with redis-py for them.
 func writeShownFiles(t *testing.T, page, folder string) {
 	t.Helper()
-	for _, file := range regexp.MustCompile("(?s)```(python|yaml)\n(# (\\S+)\n.*?)```").FindAllStringSubmatch(page, -1) {
+	blocks := regexp.MustCompile("(?s)```(python|yaml|go)\n((?:#|//) (\\S+)\n.*?)```")
+	for _, file := range blocks.FindAllStringSubmatch(page, -1) {
+		check(t, os.MkdirAll(filepath.Join(folder, filepath.Dir(file[3])), 0o777))
 		write(t, filepath.Join(folder, file[3]), file[2])
+		if file[1] == "go" {
+			writeModule(t, folder)
+		}
 		if file[1] != "python" || exec.Command("python3", "-c", "import redis").Run() == nil {
 			continue
 		}

@@ -133,6 +133,9 @@ func (h *huntCommand) run(cmd *cobra.Command, args []string) error {
 	if h.flags.In.WriteCrash(cmd.OutOrStdout(), result.Crash) {
 		return cli.Exit(cli.ExitViolation)
 	}
+	if len(args) > 0 {
+		sayUntested(cmd.ErrOrStderr(), c, rows[0], result.Catch != nil)
+	}
 	if found := result.Catch; found != nil {
 		if len(args) == 0 {
 			fmt.Fprintf(cmd.OutOrStdout(), "%s breaks %s\n", found.Scenario.Name, found.Implementation)
@@ -156,6 +159,23 @@ func (h *huntCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	writeBesides(cmd.OutOrStdout(), h.flags.In.FailedTests())
 	return cli.Exit(summary.ExitCode(result.Conclusion))
+}
+
+// sayUntested names the faults that no seed has injected, and what a fruitless hunt could not have found.
+func sayUntested(out io.Writer, c *campaign.Campaign, row *campaign.Row, found bool) {
+	for _, fault := range row.NeverInjected() {
+		isSaid := func(r campaign.Reason) bool { return r.Kind == campaign.KindUntested && strings.Contains(r.Text, fault) }
+		if found || !slices.ContainsFunc(row.Judgement.Reasons, isSaid) {
+			cli.WriteLine(out, "note: ", fmt.Sprintf("%q was never injected; check its trigger", fault))
+		}
+	}
+	lock, _ := c.Locks.Lookup(row.Implementation) // the hunt has run it
+	for _, wanted := range c.Until {
+		why := campaign.Unmeasurable(row.Scenario, lock, cmp.Or(wanted.Mechanism, string(wanted.Property)))
+		if why != "" && !found {
+			cli.WriteLine(out, "note: ", why)
+		}
+	}
 }
 
 // notHunted are the kinds of reasons that a hunt lists, and does not fail for: it fails for its catch.

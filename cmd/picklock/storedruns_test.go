@@ -100,12 +100,19 @@ func (r storedRelease) in(code string) []string {
 		check(r.t, install.Run())
 		return []string{"--in", code}
 	}
-	const module = "github.com/picklock-dev/picklock"
-	goMod := strings.Replace(read(r.t, filepath.Join(repository, "go.mod")), module, "example.com/mylock", 1)
-	write(r.t, filepath.Join(r.dir, code, "go.mod"),
-		goMod+"require "+module+" v0.0.0\nreplace "+module+" => "+repository+"\n")
-	write(r.t, filepath.Join(r.dir, code, "go.sum"), read(r.t, filepath.Join(repository, "go.sum")))
+	writeModule(r.t, filepath.Join(r.dir, code))
 	return []string{"--in", code}
+}
+
+// writeModule makes a directory a Go module that uses this checkout.
+func writeModule(t *testing.T, dir string) {
+	t.Helper()
+	repository, err := filepath.Abs(filepath.Join("..", ".."))
+	check(t, err)
+	const module = "github.com/picklock-dev/picklock"
+	goMod := strings.Replace(read(t, filepath.Join(repository, "go.mod")), module, "example.com/mylock", 1)
+	write(t, filepath.Join(dir, "go.mod"), goMod+"require "+module+" v0.0.0\nreplace "+module+" => "+repository+"\n")
+	write(t, filepath.Join(dir, "go.sum"), read(t, filepath.Join(repository, "go.sum")))
 }
 
 // needsExactRetransmission lost its overlap when seeds began to draw TCP's timers. Its history still shows it.

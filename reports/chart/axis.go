@@ -17,6 +17,9 @@ import (
 
 // axis is one direction of a chart.
 type axis struct {
+	// ordinal says that the values stand at equal distances, and that the places between them mean nothing.
+	ordinal bool
+
 	label       string
 	low, high   float64
 	ticks       plot.Ticker

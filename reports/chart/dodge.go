@@ -16,8 +16,9 @@ const (
 const dodgeNote = " Points are offset sideways to separate the bars."
 
 // dodge sets the points of each value side by side if any error bars would overprint, and reports whether it has.
+// It leaves a numeric axis alone, on which that would move a skew of 0 to a negative one.
 func (l *lines) dodge() bool {
-	if len(l.places) == 0 || !l.barsOverprint() {
+	if !l.x.ordinal || !l.barsOverprint() {
 		return false
 	}
 	n := float64(len(l.curves))

@@ -61,6 +61,7 @@ type Figure struct {
 	loose   annotations
 	scale   *colorBar // nil = there is none
 	caption string
+	method  string     // what only a page says of how the numbers came about
 	note    string     // in place of the caption in print: what the numbers rest on
 	warning string     // what the data lack; every form of the figure shows it
 	flaws   string     // where a lock did not work; every form shows it too
@@ -95,6 +96,9 @@ func (f *Figure) Caption() string {
 	warnings := strings.TrimSpace(f.warning + " " + f.flaws)
 	return strings.TrimSpace(f.title+". "+warnings) + " " + f.caption
 }
+
+// CaptionWithMethod also says how the numbers came about.
+func (f *Figure) CaptionWithMethod() string { return strings.TrimSpace(f.Caption() + " " + f.method) }
 
 // WriteSVG writes the figure as SVG. Equal figures give equal bytes.
 func (f *Figure) WriteSVG(w io.Writer) error {

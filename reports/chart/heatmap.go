@@ -79,7 +79,8 @@ func (s *sweepGrid) heats() (all []heat) {
 			if find != s.first.Find {
 				share.name += " " + find
 			}
-			share.title, share.point = s.Label(name, s.Label(find, "runs with "+wording.Find(find))), sweep.ShareShowing(find)
+			share.title = s.Label(name, s.Label(find, "runs with "+wording.Find(find, s.OfTable())))
+			share.point = sweep.ShareShowing(find)
 			share.text, share.find = shareText, find
 			all = append(all, share)
 		}
@@ -179,7 +180,7 @@ func (h heat) note(s *sweepGrid) string {
 	if h.kind.Quantile > 0 {
 		return s.percentilesNote(h.kind) + " "
 	}
-	return h.kind.note + wording.FindNote([]string{h.find})
+	return h.kind.note + wording.FindNote([]string{h.find}, s.OfTable())
 }
 
 // texts are the lines of a cell: its value, and what that rests on.

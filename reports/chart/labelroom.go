@@ -15,8 +15,8 @@ type labelRoom struct {
 
 // The costs of a label's place.
 const (
-	costOfDistance = 2 // for each point of a leader line
-	costOfStroke   = 5 // for every two points of a line that it covers
+	costOfDistance = 2  // for each point of a leader line
+	costOfStroke   = 40 // for every two points of a line that it covers
 	costOfMark     = 1 << 8
 	costOfLabel    = 1 << 14
 	costOfOutside  = 1 << 20

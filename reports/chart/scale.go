@@ -28,7 +28,8 @@ func ParseScale(text string) (Scale, error) {
 }
 
 // scales chooses those of a plot over the quantity. Both axes get the same by default, since linear growth looks
-// exponential over a logarithmic axis, and like saturation on one. Only a share, which cannot grow, stays linear.
+// exponential over a logarithmic axis, and like saturation on one. Only a share, which cannot grow, stays linear,
+// and so does a measure that hardly grows.
 func (s *sweepGrid) scales(k *sweepKind, values []float64) (x, y Scale) {
 	logX, logY := suitsLogarithm(s.values), !slices.ContainsFunc(values, func(v float64) bool { return v <= 0 })
 	switch both := cmp.Or(s.XScale, s.YScale); {
@@ -41,6 +42,8 @@ func (s *sweepGrid) scales(k *sweepKind, values []float64) (x, y Scale) {
 		if spreadEvenly(s.values) {
 			x = Linear
 		}
+	case both == "" && logX && logY && isNarrow(values):
+		x, y = Logarithmic, Linear
 	case both != Linear && logX && logY:
 		x, y = Logarithmic, Logarithmic
 	case both == Linear || logX || spreadEvenly(s.values):
@@ -50,6 +53,12 @@ func (s *sweepGrid) scales(k *sweepKind, values []float64) (x, y Scale) {
 		y = Linear
 	}
 	return cmp.Or(s.XScale, x), y
+}
+
+// isNarrow reports whether a logarithmic axis would magnify the differences between some positive values.
+func isNarrow(values []float64) bool {
+	const leastRatio = 3
+	return len(values) > 0 && slices.Max(values) < leastRatio*slices.Min(values)
 }
 
 // on returns a vertical axis with another scale.

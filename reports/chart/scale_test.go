@@ -13,6 +13,7 @@ func TestScales(t *testing.T) {
 		{"utilization", "", "", true, true},
 		{"wake-ups", "", "", false, false}, // one lock has none
 		{"jain", "", "", true, false},
+		{"throughput", "", "", true, false}, // it hardly grows
 		{"wait", Linear, "", false, false},
 		{"wait", "", Linear, false, false},
 		{"wait", Logarithmic, Linear, true, false},

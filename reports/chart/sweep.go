@@ -245,19 +245,19 @@ func newSweepGrid(all Sweep, k *sweepKind) (*sweepGrid, error) {
 	return s, nil
 }
 
-// finish adds to the caption how the runs were measured, and under which assumptions.
+// finish adds the workload and the faults to the caption, and the other conditions to the method.
 func (s *sweepGrid) finish(f *Figure, k *sweepKind) {
 	inexact := s.Some(func(c *sweep.Cell) bool { return c.Waits.Rounded || c.Handoffs.Rounded })
 	if inexact && (k.Quantile > 0 || k.Heaviest) {
 		f.caption += roundedNote
 	}
-	f.heading, f.remarks = strings.Replace(f.title, ": "+s.first.Scenario, "", 1), f.caption
-	f.caption += " " + s.Conditions()
+	f.heading, f.remarks = strings.Replace(f.title, ": "+s.first.Scenario, "", 1), wording.Sentences(f.caption, f.method)
+	f.caption = wording.Sentences(f.caption, s.Load())
 	if k.Name == sweep.Violated {
 		delete(s.tally.Results, checker.Violated) // these are results of all properties, not of what the figure counts
 		delete(s.tally.Results, checker.Unknown)
 	}
-	f.tell(s.tally)
+	f.method = wording.Sentences(f.method, s.Method(), s.tally.String())
 	f.warning = wording.Sentences(s.Warnings(k.Metric), f.warning)
 	f.flaws = s.FlawWarning(k.Metric)
 }

@@ -193,15 +193,42 @@ func TestViolatedCaptionCountsWhatIsDrawn(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(f.caption, "1 of 5 for some/queue; 0 of 6 for some/polling") ||
-		strings.Contains(f.caption, "violation") {
-		t.Errorf("caption: %s", f.caption)
+	if !strings.Contains(f.method, "1 of 5 for some/queue; 0 of 6 for some/polling") ||
+		strings.Contains(f.CaptionWithMethod(), "violation") {
+		t.Errorf("caption: %s", f.CaptionWithMethod())
 	}
 	if !strings.Contains(f.y.label, "R1") {
 		t.Errorf("axis: %s", f.y.label)
 	}
+	if a, b := f.series[1].lines[0][0], f.series[3].lines[0][0]; a.X != 3 || b.X != 3 {
+		t.Errorf("the error bars of 3 clients stand at %v and %v", a.X, b.X)
+	}
+}
+
+func TestOnlyAnAxisThatIsNotToScaleHasPointsSideBySide(t *testing.T) {
+	runs := sweepOf(t)
+	for i := range runs {
+		runs[i].Number = map[int]int64{3: 0, 6: 1, 12: 1000}[runs[i].Clients]
+	}
+	f := drawnKind(t, sweep.Violated, totalsOf(runs))
 	if a, b := f.series[1].lines[0][0], f.series[3].lines[0][0]; a.X == b.X {
-		t.Errorf("the error bars of both locks stand at %v", a.X)
+		t.Errorf("the error bars of both locks stand at %v on the axis %q", a.X, f.x.label)
+	}
+}
+
+func TestEqualLinesAreJoinedOnlyWithinOneFinding(t *testing.T) {
+	runs := sweepOf(t)
+	runs = slices.DeleteFunc(runs, func(r measure.SweepRun) bool { return r.Summary == nil || r.Clients != 3 })
+	for i := range runs {
+		runs[i].Find, runs[i].Shown = "clobber,mutual-exclusion", []string{"clobber", "mutual-exclusion"}
+	}
+	var names []string
+	for _, entry := range slices.Concat(drawnKind(t, sweep.Violated, totalsOf(runs)).legend()...) {
+		names = append(names, entry.name)
+	}
+	want := []string{"some/queue = some/polling: overwrites", "some/queue = some/polling: overlaps"}
+	if !slices.Equal(names, want) {
+		t.Errorf("the legend reads %q, want %q", names, want)
 	}
 }
 

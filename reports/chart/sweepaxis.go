@@ -68,7 +68,7 @@ func ordinalAxis(labels valueLabels) axis {
 	n := len(labels.ticks)
 	return axis{
 		label: axisLabel(labels.name, labels.unit, ""), low: -0.5, high: float64(n) - 0.5,
-		ticks: ticksAt(ordinals(n), labels.ticks), labelRows: n,
+		ticks: ticksAt(ordinals(n), labels.ticks), labelRows: n, ordinal: true,
 	}
 }
 

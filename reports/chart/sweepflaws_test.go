@@ -139,7 +139,7 @@ func TestStoredRatesSayWhereTheyEnd(t *testing.T) {
 		totals := asFormat1(t, fresh, keys)
 		f := drawnKind(t, sweep.Throughput, totals)
 		if len(markedAs(f, sweep.StuckFlaw)) != 1 || strings.Contains(f.warning, "last hold") != old ||
-			strings.Contains(f.caption, "last hold") != old {
+			strings.Contains(f.method, "last hold") != old {
 			t.Errorf("saved by an earlier release: %v; %s", old, f.Caption())
 		}
 	}

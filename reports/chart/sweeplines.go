@@ -56,6 +56,7 @@ type lines struct {
 
 // drawnLine is a line with its error bars.
 type drawnLine struct {
+	name               lineName
 	line, bars, bounds series
 	apart              series // the dots of stuck runs, which the line does not join
 	points             []point
@@ -168,20 +169,32 @@ func decimalsOf(values ...float64) (texts []string) {
 	return texts
 }
 
-// add adds the i-th line. One that equals an earlier line is not drawn over it: the legend says so.
-func (l *lines) add(i int, look draw.LineStyle, name string, points []point) {
+// lineName says whose line it is, and in a figure of several findings what it counts.
+type lineName struct{ whose, counted string }
+
+func (n lineName) String() string {
+	if n.whose == "" || n.counted == "" {
+		return strings.TrimSpace(n.counted + n.whose)
+	}
+	return n.whose + ": " + n.counted
+}
+
+// add adds the i-th line. One that equals an earlier line of the same measure is not drawn over it: the legend says so.
+func (l *lines) add(i int, look draw.LineStyle, name lineName, points []point) {
 	for k := range l.curves {
-		if len(points) > 0 && slices.EqualFunc(l.curves[k].points, points, func(a, b point) bool {
+		if len(points) > 0 && l.curves[k].name.counted == name.counted && slices.EqualFunc(l.curves[k].points, points, func(a, b point) bool {
 			return a.x == b.x && a.Estimate == b.Estimate && a.cell.Real == b.cell.Real &&
 				a.cell.SetApart == b.cell.SetApart && slices.Equal(a.flaws, b.flaws)
 		}) {
-			l.curves[k].line.name += " = " + name
+			l.curves[k].name.whose += " = " + name.whose
+			l.curves[k].line.name = l.curves[k].name.String()
 			return
 		}
 	}
 	shape := shapes[i%len(shapes)]
 	l.curves = append(l.curves, drawnLine{
-		line:   series{name: name, line: look, dot: glyph(look.Color, 2.75, shape)},
+		name:   name,
+		line:   series{name: name.String(), line: look, dot: glyph(look.Color, 2.75, shape)},
 		bars:   series{line: draw.LineStyle{Color: look.Color, Width: 0.75}, caps: 1.5},
 		bounds: series{dot: glyph(look.Color, atLeastMark.dot.Radius, arrow{})},
 		apart:  series{dot: glyph(look.Color, 2.75, shape)},
@@ -400,7 +413,7 @@ func againstQuantity(s *sweepGrid, k *sweepKind) (*Figure, error) {
 	for i, line := range s.lines {
 		points := l.points(line, places, k.Point)
 		nonzero = nonzero || slices.ContainsFunc(points, func(p point) bool { return p.Value > 0 })
-		l.add(i, line.look, l.legendName(line, line.words, points), points)
+		l.add(i, line.look, lineName{whose: l.legendName(line, line.words, points)}, points)
 		l.tabulate(line.name, what, points)
 	}
 	if k.WhyNone != "" && !nonzero {
@@ -442,7 +455,7 @@ func againstThroughput(s *sweepGrid, k *sweepKind) (*Figure, error) {
 			}
 			l.rows = append(l.rows, p.row(line.name, fmt.Sprint("p", k.Quantile/10), decimalsOf(p.x, p.Value)))
 		}
-		l.add(i, line.look, l.legendName(line, line.words, points), points)
+		l.add(i, line.look, lineName{whose: l.legendName(line, line.words, points)}, points)
 	}
 	room := max(most-least, most/5, 1e-3) / 12
 	l.x.low, l.x.high = max(least-room, 0), most+room

@@ -56,6 +56,7 @@ func (s Sweep) WritePage(w io.Writer, figures []NamedFigure) error {
 	page := struct {
 		Title, About string
 		Warning      string
+		Origin       sweep.Origin
 		Theme        template.CSS
 		Summary      pageTable
 		Key          [][]string
@@ -63,7 +64,7 @@ func (s Sweep) WritePage(w io.Writer, figures []NamedFigure) error {
 	}{
 		Title: fmt.Sprintf("Sweep of %s over %s", first.Scenario, t.QuantityLabel(first.Quantity)),
 		About: t.Conditions() + " " + t.Tally().String(), Theme: template.CSS(theme.CSS),
-		Key: compared.Key, Warning: t.Incomplete(),
+		Key: compared.Key, Warning: t.Incomplete(), Origin: t.Origin,
 	}
 	var err error
 	if page.Summary, err = summaryTable(compared, t.WriteSummary); err != nil {

@@ -201,8 +201,23 @@ func TestSweepWithoutPlan(t *testing.T) {
 	}
 }
 
+func TestFigureNamesAFaultThatSomeRunsLacked(t *testing.T) {
+	runs := sweepOf(t)
+	runs[0].MissedFaults = []string{"crash c1 on c1 after SETNX"}
+	totals, err := savedAndRead(t, totalsOf(runs))
+	if err != nil {
+		t.Fatal(err)
+	}
+	const want = `"c1 crashes right after its first SETNX" was not injected in some runs: 1 of some/queue at clients = 3.`
+	if f := drawnKind(t, sweep.Throughput, totals); !strings.Contains(f.warning, want) {
+		t.Errorf("the warning is %q", f.warning)
+	}
+}
+
 func TestSweepsSayWhatTheyDidNotTest(t *testing.T) {
-	runs := spoiledSweep(func(r *measure.SweepRun) { r.MissedFault, r.Shown = true, []string{"order"} })
+	runs := spoiledSweep(func(r *measure.SweepRun) {
+		r.MissedFaults, r.Shown = []string{measure.VariedFault}, []string{"order"}
+	})
 	for i := range runs {
 		if runs[i].Find = "order"; runs[i].Implementation == "sound" {
 			runs[i].Unchecked = []string{"order"}

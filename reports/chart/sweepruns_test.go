@@ -112,9 +112,12 @@ func TestCaptionGivesTheConditions(t *testing.T) {
 		"Workload: think time 2 to 20 ms; one-way latency 1 to 2 ms; lease 1 s.", "interval=100ms", "busy machine",
 		"3.151 ms",
 	} {
-		if !strings.Contains(f.caption, want) {
-			t.Errorf("the caption lacks %q: %s", want, f.caption)
+		if !strings.Contains(f.CaptionWithMethod(), want) {
+			t.Errorf("the method lacks %q: %s", want, f.CaptionWithMethod())
 		}
+	}
+	if !strings.Contains(f.Caption(), "busy machine") || strings.Contains(f.Caption(), "interval=") {
+		t.Errorf("want the doubt and no options in the caption: %s", f.Caption())
 	}
 }
 

@@ -15,11 +15,11 @@ const smallShare = 0.5
 
 // violatedShare plots the share of runs that show what the sweep counts, with a line for each lock and each such thing.
 func violatedShare(s *sweepGrid, k *sweepKind) (*Figure, error) {
-	finds, what := s.first.Finds(), wording.CountedRuns(s.first.Find)
+	finds, what := s.first.Finds(), wording.CountedRuns(s.first.Find, s.OfTable())
 	if !s.Some(func(c *sweep.Cell) bool { return c.Found > 0 }) {
 		return nil, errors.New("there is no run " + what)
 	}
-	y := shareAxis(s.Label(finds[0], "runs with "+wording.Find(finds[0])))
+	y := shareAxis(s.Label(finds[0], "runs with "+wording.Find(finds[0], s.OfTable())))
 	if y.low = -0.03; len(finds) > 1 { // keeps a line at zero off the axis
 		y.label = "share of runs"
 	}
@@ -35,28 +35,24 @@ func violatedShare(s *sweepGrid, k *sweepKind) (*Figure, error) {
 	for i, line := range s.lines {
 		for j, find := range finds {
 			points := l.points(line, places, sweep.ShareShowing(find))
-			name, figure, counted := line.words, "", s.Label(find, wording.Find(find))
-			if len(finds) > 1 {
-				name, figure = line.words+": "+counted, find
+			name, counted, figure, look := line.words, "", "", line.look
+			if len(finds) > 1 { // colour shows the lock, and dashes what is counted
+				counted, figure, look.Dashes = s.Label(find, wording.Find(find, s.OfTable())), find, curve(j).Dashes
+			}
+			if len(finds) > 1 && len(s.lines) == 1 {
+				name = ""
 			}
 			l.tabulate(line.name, figure, points)
-			look := line.look
-			if len(finds) > 1 && len(s.lines) == 1 {
-				name = counted
-			}
-			if len(finds) > 1 { // colour shows the lock, and dashes what is counted
-				look.Dashes = curve(j).Dashes
-			}
-			l.add(i*len(finds)+j, look, l.legendName(line, name, points), points)
+			l.add(i*len(finds)+j, look, lineName{l.legendName(line, name, points), counted}, points)
 			found, runs := 0, 0
 			for _, p := range points {
 				found, runs = found+p.cell.FoundBy[find], runs+p.Runs
 			}
-			counts = append(counts, fmt.Sprintf("%d of %d for %s", found, runs, name))
+			counts = append(counts, fmt.Sprintf("%d of %d for %s", found, runs, lineName{name, counted}))
 		}
 	}
-	l.caption = wording.FindNote(finds) + "Bars are 95 % Wilson confidence intervals. Counted: " +
-		strings.Join(counts, "; ") + "."
+	l.caption = wording.FindNote(finds, s.OfTable()) + "Bars are 95 % Wilson confidence intervals."
+	l.method = "Counted: " + strings.Join(counts, "; ") + "."
 	s.addPredictions(l)
 	return l.fitted()
 }

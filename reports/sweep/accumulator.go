@@ -79,7 +79,8 @@ func newCell(r *measure.SweepRun) *Cell {
 		Real: r.Real, Results: map[checker.Result]int{}, Shown: map[string]int{}, FoundBy: map[string]int{},
 		Seeds: stats.SeedSet{}, Figures: map[string]stats.Spread{}, Unchecked: map[string]int{},
 		BusyProfile: r.BusyProfile, RoundTrip: r.RoundTrip, Workload: r.Workload,
-		Undecided: map[string]int{}, Unexercised: map[string]int{}, GateView: r.GateView, TableResults: r.TableResults,
+		MissedFaults: map[string]int{},
+		Undecided:    map[string]int{}, Unexercised: map[string]int{}, GateView: r.GateView, TableResults: r.TableResults,
 	}
 }
 
@@ -105,8 +106,8 @@ func (a *cellAccumulator) add(r *measure.SweepRun) {
 	if c.wasStuck(r) {
 		c.StuckRuns++
 	}
-	if r.MissedFault {
-		c.MissedFault++
+	for _, fault := range r.MissedFaults {
+		c.MissedFaults[fault]++
 	}
 	for _, find := range r.Unchecked {
 		c.Unchecked[find]++
@@ -172,14 +173,11 @@ func (c *Cell) addWindow(run *measure.Window) {
 
 // addPercentiles adds those of a run, which give the range over seeds.
 func (c *Cell) addPercentiles(m *measure.Summary) {
-	if len(m.Waits)+len(m.Unfinished) == 0 {
+	if !hasWaits(m) {
 		return
 	}
-	var finished, unfinished stats.Histogram
-	finished.AddAll(m.Waits)
-	unfinished.AddAll(m.Unfinished)
 	for _, thousandths := range summaryPercentiles {
-		ns, _ := stats.Percentile(&finished, &unfinished, thousandths)
+		ns, _ := waitPercentile(m, thousandths)
 		key := percentileKey(thousandths)
 		c.Figures[key] = c.Figures[key].With(time.Duration(ns).Seconds())
 	}

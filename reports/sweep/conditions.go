@@ -15,12 +15,20 @@ import (
 
 // Conditions says under which assumptions the runs were measured.
 func (t *Totals) Conditions() string {
+	return wording.Sentences(t.Load(), t.Method())
+}
+
+// Load is the part of Conditions that a reader of a figure needs: the workload, the faults and any doubt.
+func (t *Totals) Load() string {
 	t = t.Only((*Cell).Ran)
-	notes := []string{
-		t.workloadNote(), t.faultsNote(), t.resendNote(), t.optionsNote(), t.tickNote(), t.windowNote(),
-		t.capacityNote(), t.roundTripNote(),
-	}
-	return strings.Join(slices.DeleteFunc(notes, func(note string) bool { return note == "" }), " ")
+	return wording.Sentences(t.workloadNote(), t.faultsNote(), t.busyProfileNote())
+}
+
+// Method is the rest of Conditions.
+func (t *Totals) Method() string {
+	t = t.Only((*Cell).Ran)
+	return wording.Sentences(t.resendNote(), t.optionsNote(), t.tickNote(), t.windowNote(), t.capacityNote(),
+		t.roundTripNote())
 }
 
 // Conditions words the workload, the faults and the settings of some runs as the caption of a sweep does. The runs
@@ -169,7 +177,7 @@ func (t *Totals) resendNote() string {
 }
 
 // NoResendNote names the difference by which a measurement with faults can disagree with the table of compare.
-const NoResendNote = "Unlike in compare, picklock's Redis client resends no command."
+const NoResendNote = "The Redis client resends no command."
 
 func (c *Cell) faults() []string {
 	if c.Workload == nil {
@@ -276,6 +284,13 @@ func (t *Totals) windowNote() string {
 		min(slices.Min(perClient), 99))
 }
 
+func (t *Totals) busyProfileNote() string {
+	if t.Some(func(c *Cell) bool { return c.BusyProfile }) {
+		return "The service times were measured on a busy machine, and may be several times too high."
+	}
+	return ""
+}
+
 func (t *Totals) capacityNote() string {
 	profiles := t.Only(func(c *Cell) bool { return !c.Real }).Distinct(func(c *Cell) string { return c.Profile })
 	named := slices.DeleteFunc(slices.Clone(profiles), func(name string) bool { return name == "" })
@@ -283,9 +298,6 @@ func (t *Totals) capacityNote() string {
 		return "Requests take no server time."
 	}
 	note := "Service times: profile " + strings.Join(named, ", ")
-	if t.Some(func(c *Cell) bool { return c.BusyProfile }) {
-		note += ", measured on a busy machine and possibly several times too high"
-	}
 	if len(named) < len(profiles) {
 		none := t.Only(func(c *Cell) bool { return !c.Real && c.Profile == "" })
 		note += "; none for " + strings.Join(none.Locks(), " and ")

@@ -20,7 +20,7 @@ const mostSweepCells = 10_000
 
 // Save writes the totals for Read.
 func (t *Totals) Save(w io.Writer) error {
-	saved := storedSweep{Format: sweepFormat}
+	saved := storedSweep{Format: sweepFormat, Version: t.Origin.Version, Command: t.Origin.Command}
 	for _, c := range t.Cells {
 		saved.Cells = append(saved.Cells, storeCell(c))
 	}
@@ -41,7 +41,7 @@ func Read(text []byte) (*Totals, error) {
 	case len(saved.Cells) > mostSweepCells:
 		return nil, fmt.Errorf("it has %d points, and at most %d can be drawn again", len(saved.Cells), mostSweepCells)
 	}
-	t := &Totals{}
+	t := &Totals{Origin: Origin{Version: saved.Version, Command: saved.Command}}
 	for _, stored := range saved.Cells {
 		t.Cells = append(t.Cells, stored.cell())
 	}
@@ -77,7 +77,9 @@ func (c *Cell) plausible() bool {
 	if !plausibleFactors(c.WaitFactors) || !plausibleFactors(c.HandoffFactors) {
 		return false
 	}
-	for _, counts := range []map[string]int{{"": c.Found}, c.FoundBy, c.Unchecked, c.Undecided, c.Unexercised} {
+	for _, counts := range []map[string]int{
+		{"": c.Found}, c.FoundBy, c.Unchecked, c.Undecided, c.Unexercised, c.MissedFaults,
+	} {
 		for _, runs := range counts { // order-free: all must hold
 			if runs < 0 || runs > c.Measured {
 				return false

@@ -90,19 +90,26 @@ func (t *Totals) Names() []string {
 	return slices.Concat(t.Locks(), []string{first.Quantity, second}, first.Finds())
 }
 
+// cutName splits NAME=LABEL after the longest name that fits. A lock with options can be written as for --impl.
+func cutName(text string, names []string) (name, label string) {
+	for end := strings.LastIndexByte(text, '='); end > 0; end = strings.LastIndexByte(text[:end], '=') {
+		written := text[:end]
+		for _, known := range names {
+			if written == known || namesLock(written, known) && strings.Count(written, "=") == strings.Count(known, "=") {
+				return known, strings.TrimSpace(text[end+1:])
+			}
+		}
+	}
+	return "", ""
+}
+
 // ParseLabels reads texts such as "redis/getset=GETSET lock". Each begins with one of the names, or with a kind of
 // plot, which stands for its vertical axis.
 func ParseLabels(texts, names []string) (map[string]string, error) {
 	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "" })
 	labels := map[string]string{}
 	for _, text := range texts {
-		name := ""
-		for _, known := range slices.Concat(names, MetricNames()) {
-			if strings.HasPrefix(text, known+"=") && len(known) > len(name) {
-				name = known
-			}
-		}
-		label := strings.TrimSpace(strings.TrimPrefix(text, name+"="))
+		name, label := cutName(text, slices.Concat(names, MetricNames()))
 		if name == "" || label == "" {
 			return nil, fmt.Errorf("%q: want NAME=LABEL, where NAME is a kind of plot or one of %q", text, names)
 		}

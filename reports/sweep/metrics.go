@@ -229,6 +229,16 @@ func (t *Totals) CellsFor(k *Metric) (*Totals, error) {
 	return t.Only(func(c *Cell) bool { return c.Value == heaviest.Value }), nil
 }
 
+// IsForOtherSubjects reports whether a metric is about leader loops, grants or readers, and the sweep has none.
+func (t *Totals) IsForOtherSubjects(name string) bool {
+	measured := t.Only(func(c *Cell) bool { return c.Measured > 0 })
+	applies := func(c *Cell) bool { return MetricNamed(name).subjects.refusal(c.Loop) == "" }
+	if name == ReaderWait || name == WriterWait {
+		applies = func(c *Cell) bool { return c.Figures[ReaderWait].N > 0 }
+	}
+	return len(measured.Cells) > 0 && !measured.Some(applies)
+}
+
 // percentileKey names among a cell's Figures the percentile of the waits of single runs.
 func percentileKey(thousandths int) string { return "wait-p" + strconv.Itoa(thousandths/10) }
 

@@ -135,18 +135,6 @@ func (t *Totals) Warnings(k *Metric) string {
 		t.shortWindows(checkOf(k.Name)), t.caveats(k.Name), t.leniencyWarning(), t.packetLossWarning())
 }
 
-// missedFaults names the points at which no run had the varied fault, and whose values therefore say nothing of it.
-func (t *Totals) missedFaults() string {
-	t = cmp.Or(t.whole, t)
-	missed := t.Only(func(c *Cell) bool { return c.MissedFault == c.Measured })
-	gaps := missed.gaps(shortfall{runs: func(c *Cell) int { return c.Measured }})
-	if len(gaps) == 0 {
-		return ""
-	}
-	return visible.Line("The varied fault was never injected: " + listGaps(gaps, t.placeText) +
-		`. Its trigger must occur before the scenario's "heal".`)
-}
-
 // checks reports whether some run of the cell looked for one of the things that the sweep counts.
 func (c *Cell) checks(find string) bool { return c.Unchecked[find] < c.Measured }
 
@@ -160,12 +148,13 @@ func (t *Totals) uncheckedFinds() string {
 	for _, find := range measured.Cells[0].Finds() {
 		unchecked := measured.Only(func(c *Cell) bool { return !c.checks(find) })
 		if locks := unchecked.Distinct(func(c *Cell) string { return t.Label(c.Lock, c.Lock) }); len(locks) > 0 {
-			all = append(all, fmt.Sprintf("The runs of %s were not checked for %s.", quantity.List(locks), wording.Find(find)))
+			all = append(all, fmt.Sprintf("The runs of %s were not checked for %s.", quantity.List(locks),
+				wording.Find(find, t.OfTable())))
 		}
 		partly := measured.Only(func(c *Cell) bool { return c.checks(find) })
 		if gaps := partly.gaps(shortfall{runs: func(c *Cell) int { return c.Unchecked[find] }}); len(gaps) > 0 {
 			all = append(all, fmt.Sprintf("Some runs were not checked for %s, and are left out of its share (%s).",
-				wording.Find(find), listGaps(gaps, t.gapText)))
+				wording.Find(find, t.OfTable()), listGaps(gaps, t.gapText)))
 		}
 	}
 	return visible.Line(wording.Sentences(all...))

@@ -3,6 +3,7 @@ package sweep
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/reports/stats"
@@ -48,6 +49,44 @@ func quantileColumns(
 	return columns
 }
 
+// runPercentiles are those of the wait in the table of runs, in thousandths.
+var runPercentiles = []struct {
+	name        string
+	thousandths int
+}{{"p50", 500}, {"p99", 990}, {"p999", 999}}
+
+// waitPercentile is that of one run, in all files. It allows for the unfinished waits, as that of a point does.
+func waitPercentile(s *measure.Summary, thousandths int) (ns int64, atLeast bool) {
+	finished, unfinished := stats.Histogram{Exact: true}, stats.Histogram{Exact: true}
+	finished.AddAll(s.Waits)
+	unfinished.AddAll(s.Unfinished)
+	return stats.Percentile(&finished, &unfinished, thousandths)
+}
+
+func hasWaits(s *measure.Summary) bool { return len(s.Waits)+len(s.Unfinished) > 0 }
+
+func waitColumns() (columns []runColumn) {
+	for _, p := range runPercentiles {
+		columns = append(columns, lockColumn("wait_"+p.name+"_s", func(s *measure.Summary) string {
+			ns, _ := waitPercentile(s, p.thousandths)
+			return wording.IfKnown(wording.Seconds(ns), hasWaits(s))
+		}))
+	}
+	return append(columns, lockColumn("wait_greatest_s", func(s *measure.Summary) string { return longest(s.Waits) }))
+}
+
+// lowerBoundsColumn names the percentiles of the wait that too many unfinished waits leave undetermined.
+var lowerBoundsColumn = lockColumn("lower_bounds", func(s *measure.Summary) string {
+	var names []string
+	for _, p := range runPercentiles {
+		_, atLeast := waitPercentile(s, p.thousandths)
+		if atLeast && hasWaits(s) {
+			names = append(names, p.name)
+		}
+	}
+	return strings.Join(names, " ")
+})
+
 func meanColumn(name string, of func(*measure.Summary) *measure.Waiting) runColumn {
 	return lockColumn(name, func(s *measure.Summary) string {
 		mean, known := of(s).Mean()
@@ -81,7 +120,7 @@ var runColumns = slices.Concat(
 			return wording.IfKnown(wording.Decimal(throughput(s), max(3, rateDigits(throughput(s)))), s.Span > 0)
 		}),
 	},
-	quantileColumns("wait", "_s", wording.Seconds, func(s *measure.Summary) measure.Distribution { return s.Waits }),
+	waitColumns(),
 	quantileColumns("handoff", "_s", wording.Seconds, func(s *measure.Summary) measure.Distribution {
 		return s.HandOverTimes
 	}),

@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -20,7 +21,7 @@ func sweepRows(runs []measure.SweepRun) [][]string {
 	for _, column := range runColumns {
 		header = append(header, column.name)
 	}
-	rows := [][]string{append(header, VariedColumns...)}
+	rows := [][]string{slices.Concat(header, VariedColumns, []string{lowerBoundsColumn.name})}
 	for i := range runs {
 		r := &runs[i]
 		result := "failed"
@@ -35,7 +36,7 @@ func sweepRows(runs []measure.SweepRun) [][]string {
 		for _, column := range runColumns {
 			row = append(row, column.cell(r))
 		}
-		rows = append(rows, append(row, VariedCells(r.Value, r.Besides)...))
+		rows = append(rows, slices.Concat(row, VariedCells(r.Value, r.Besides), []string{lowerBoundsColumn.cell(r)}))
 	}
 	return rows
 }

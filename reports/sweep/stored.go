@@ -3,6 +3,7 @@ package sweep
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"math"
 	"time"
 
@@ -13,8 +14,10 @@ import (
 
 // storedSweep is the format of sweep.json. A change to the types in this file changes that format.
 type storedSweep struct {
-	Format int           `json:"sweep_format"`
-	Cells  []*storedCell `json:"cells"`
+	Format  int           `json:"sweep_format"`
+	Version string        `json:"picklock_version,omitempty"`
+	Command string        `json:"command,omitempty"`
+	Cells   []*storedCell `json:"cells"`
 }
 
 // storedCell is a cell in the file. Each field means the same as that of Cell.
@@ -59,7 +62,8 @@ type storedCell struct {
 	Figures        map[string]storedSpread `json:"figures"`
 	WaitFactors    map[int]float64         `json:"wait_factors,omitempty"`
 	HandoffFactors map[int]float64         `json:"handoff_factors,omitempty"`
-	MissedFault    int                     `json:"missed_fault,omitzero"`
+	MissedFault    int                     `json:"missed_fault,omitzero"` // the varied one
+	MissedOthers   map[string]int          `json:"missed_faults,omitempty"`
 	Unchecked      map[string]int          `json:"unchecked,omitempty"`
 	Undecided      map[string]int          `json:"undecided,omitempty"`
 	Unexercised    map[string]int          `json:"unexercised,omitempty"`
@@ -132,7 +136,8 @@ func storeCell(c *Cell) *storedCell {
 		Handoffs:       storedHistogram{c.Handoffs},
 		WaitFactors:    c.WaitFactors,
 		HandoffFactors: c.HandoffFactors,
-		MissedFault:    c.MissedFault,
+		MissedFault:    c.MissedFaults[measure.VariedFault],
+		MissedOthers:   maps.Clone(c.MissedFaults),
 		Unchecked:      c.Unchecked,
 		Undecided:      c.Undecided,
 		Unexercised:    c.Unexercised,
@@ -146,6 +151,7 @@ func storeCell(c *Cell) *storedCell {
 		Figures:        convertMap(c.Figures, func(f stats.Spread) storedSpread { return storedSpread(f) }),
 		Caveats:        convertSlice(c.Caveats, func(v Caveat) storedCaveat { return storedCaveat(v) }),
 	}
+	delete(s.MissedOthers, measure.VariedFault)
 	if c.Mixed != nil {
 		s.Mixed = &storedGroups{Working: storeCell(c.Mixed.Working), Stuck: storeCell(c.Mixed.Stuck)}
 	}
@@ -196,7 +202,7 @@ func (s *storedCell) cell() *Cell {
 		Handoffs:       s.Handoffs.Histogram,
 		WaitFactors:    s.WaitFactors,
 		HandoffFactors: s.HandoffFactors,
-		MissedFault:    s.MissedFault,
+		MissedFaults:   map[string]int{},
 		Unchecked:      s.Unchecked,
 		Undecided:      s.Undecided,
 		Unexercised:    s.Unexercised,
@@ -209,6 +215,10 @@ func (s *storedCell) cell() *Cell {
 		Seeds:          convertSlice(s.Seeds, func(r storedSeeds) stats.SeedRange { return stats.SeedRange(r) }),
 		Figures:        convertMap(s.Figures, func(f storedSpread) stats.Spread { return stats.Spread(f) }),
 		Caveats:        convertSlice(s.Caveats, func(v storedCaveat) Caveat { return Caveat(v) }),
+	}
+	maps.Copy(c.MissedFaults, s.MissedOthers)
+	if s.MissedFault != 0 {
+		c.MissedFaults[measure.VariedFault] = s.MissedFault
 	}
 	if s.Mixed != nil {
 		c.Mixed = &Groups{Working: s.Mixed.Working.cell(), Stuck: s.Mixed.Stuck.cell()}

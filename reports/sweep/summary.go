@@ -36,7 +36,7 @@ func (t *Totals) textColumns() []textColumn {
 	columns := []textColumn{value, {"RUNS", "", (*Cell).runsText}}
 	if finds := first.Finds(); len(finds) > 1 {
 		for _, find := range finds {
-			key := "runs " + wording.CountedRuns(find)
+			key := "runs " + wording.CountedRuns(find, t.OfTable())
 			columns = append(columns, textColumn{strings.ToUpper(find), key, func(c *Cell) string {
 				return c.foundText(find, c.FoundBy[find])
 			}})
@@ -187,7 +187,7 @@ func (c *Cell) heading() string {
 
 // foundKey names what was found, and warns if there are too few seeds to estimate a share.
 func (t *Totals) foundKey() string {
-	key, widest, shown := "runs "+wording.CountedRuns(t.Cells[0].Find), 0.0, map[string]int{}
+	key, widest, shown := "runs "+wording.CountedRuns(t.Cells[0].Find, t.OfTable()), 0.0, map[string]int{}
 	for _, c := range cmp.Or(t.whole, t).Cells {
 		if c.Found > 0 {
 			low, high := stats.Wilson(c.Found, max(c.decided(c.Find), c.Found))
@@ -239,7 +239,8 @@ func (t *Totals) summary() [][]string {
 		runs := func(kind string) string { return strconv.Itoa(c.figure(kind).N) }
 		rows = append(rows, append([]string{
 			c.Lock, c.varied(), strconv.Itoa(c.Runs), rate, waits[0], waits[1],
-			c.mean(Requests, 2), c.mean(Jain, 2), strconv.Itoa(c.Found), strconv.Itoa(c.Unknown),
+			c.mean(Requests, 2), c.mean(Jain, 2), c.foundCell(),
+			strconv.Itoa(c.Unknown),
 			strconv.Itoa(c.Runs - c.Measured), wording.IfKnown(strconv.Itoa(c.Waits.N+c.Unfinished.N), !c.Loop),
 			wording.IfKnown(strconv.Itoa(c.Unfinished.N), !c.Loop),
 			strings.Join(bounds, " "), busy, serverText(c.Profile, c.Real, c.Saturated),
@@ -249,6 +250,11 @@ func (t *Totals) summary() [][]string {
 		}, VariedCells(c.Value, c.Besides)...))
 	}
 	return rows
+}
+
+// foundCell is empty where the runs were checked for nothing that the sweep counts, since 0 would read as a pass.
+func (c *Cell) foundCell() string {
+	return wording.IfKnown(strconv.Itoa(c.Found), c.Measured == 0 || slices.ContainsFunc(c.Finds(), c.checks))
 }
 
 // ratio is empty for what was not measured.

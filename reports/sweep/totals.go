@@ -20,9 +20,16 @@ type Totals struct {
 	Labels map[string]string
 	// Predictions are those that Predict has added.
 	Predictions []prediction
+	Origin      Origin
 
 	failed *measure.SweepRun // the first
 	whole  *Totals           // the sweep that these cells were taken from; nil = they are all of it
+}
+
+// Origin is what a reader needs to run a sweep again. It is empty if a stored sweep lacks it.
+type Origin struct {
+	Version string // of picklock
+	Command string
 }
 
 // Cell has the totals of the runs of one lock with one combination of values.
@@ -85,8 +92,8 @@ type Cell struct {
 	WaitFactors    stats.Factors
 	HandoffFactors stats.Factors
 
-	// MissedFault counts the runs in which a varied fault was not injected.
-	MissedFault int
+	// MissedFaults counts the runs in which a fault was not injected; see measure.SweepRun.
+	MissedFaults map[string]int
 	// Unchecked counts, by the words of Find, the runs that did not look for it.
 	Unchecked map[string]int
 
@@ -160,7 +167,7 @@ func (t *Totals) Distinct(label func(*Cell) string) (all []string) {
 func (t *Totals) Only(keep func(*Cell) bool) *Totals {
 	cells := slices.DeleteFunc(slices.Clone(t.Cells), func(c *Cell) bool { return !keep(c) })
 	return &Totals{
-		Labels: t.Labels, Predictions: t.Predictions, Cells: cells, whole: cmp.Or(t.whole, t),
+		Labels: t.Labels, Predictions: t.Predictions, Origin: t.Origin, Cells: cells, whole: cmp.Or(t.whole, t),
 	}
 }
 
@@ -196,6 +203,9 @@ func (t *Totals) Tally() stats.Tally {
 	all.Configuration = stats.Fingerprint(parts)
 	return all
 }
+
+// OfTable reports whether the runs have the results of the table of "picklock compare", and not those of a gate.
+func (t *Totals) OfTable() bool { return t.Some(func(c *Cell) bool { return c.TableResults }) }
 
 // FullRuns is how many runs a simulated point rests on if it lacks none.
 func (t *Totals) FullRuns() (runs int) {

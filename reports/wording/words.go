@@ -16,7 +16,7 @@ import (
 // violationWords complete "runs with ..." for the violations of each property.
 var violationWords = map[checker.Property]string{
 	checker.MutualExclusion: "overlaps", checker.OneLeader: "two leaders", checker.GrantExclusivity: "double grants",
-	checker.Linearizability: "non-linearizable results", checker.ReleaseByOwner: "wrong releases",
+	checker.Linearizability: "non-linearizable calls", checker.ReleaseByOwner: "wrong releases",
 	checker.Errors: "errors without a fault", checker.Renewal: "renewal failures", checker.Reentrancy: "wrong hold counts",
 	checker.TokenOrder: "tokens out of order", checker.NotEarly: "early takeovers",
 	checker.UseInLease: "writes after the lease", checker.Resource: "stale writes if tokens are ignored",
@@ -38,7 +38,11 @@ var resultNotes = map[checker.Property]string{
 }
 
 // Find completes "runs with ..." for one thing that a sweep counts: a bug pattern, a property, or any violation.
-func Find(find string) string {
+// ofTable says that linearizability is that of the grants, as in the table, and not the gate's of all calls.
+func Find(find string, ofTable bool) string {
+	if ofTable && find == string(checker.Linearizability) {
+		return "non-linearizable grants"
+	}
 	if m, known := mechanism.Named(find); known {
 		return "bug " + m.Ref
 	} else if words, known := violationWords[checker.Property(find)]; known {
@@ -50,10 +54,10 @@ func Find(find string) string {
 }
 
 // CountedRuns completes "runs ..." for all that a sweep counts, with the names that --find takes.
-func CountedRuns(finds string) string {
+func CountedRuns(finds string, ofTable bool) string {
 	var all []string
 	for find := range strings.SplitSeq(finds, ",") {
-		words := Find(find)
+		words := Find(find, ofTable)
 		if m, known := mechanism.Named(find); known {
 			words += " (" + m.Name + ")"
 		} else if !strings.HasSuffix(words, find) {
@@ -65,10 +69,12 @@ func CountedRuns(finds string) string {
 }
 
 // FindNote defines what a sweep counts, for a caption.
-func FindNote(finds []string) (note string) {
+func FindNote(finds []string, ofTable bool) (note string) {
 	for _, find := range finds {
 		if m, known := mechanism.Named(find); known {
 			note += fmt.Sprintf("In bug %s, %s. ", m.Ref, m.About)
+		} else if ofTable && find == string(checker.Linearizability) {
+			note += "Grants are linearizable if one lock, whose holds can expire, can have given them all. "
 		} else if p := checker.Property(find); p != checker.Liveness && p.About() != "" {
 			note += fmt.Sprintf("The property %s requires that %s. ", find, p.About())
 		} else {

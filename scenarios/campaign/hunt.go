@@ -42,6 +42,16 @@ func Prey(s *scenarios.Scenario, implementation, property, by string) ([]runner.
 	return []runner.Wanted{{}}, nil
 }
 
+// NeverInjected lists the faults that some seeds of the row have planned, and none has injected.
+func (row *Row) NeverInjected() (faults []string) {
+	for _, f := range row.Faults {
+		if f.Planned > 0 && f.Struck == 0 {
+			faults = append(faults, f.Text)
+		}
+	}
+	return faults
+}
+
 // Portfolio lists the strategies that a hunt uses in turn: the scenario's own first, and the swarm only where there are
 // faults to leave out.
 func Portfolio(s *scenarios.Scenario, implementation string) []string {

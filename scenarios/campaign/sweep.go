@@ -178,17 +178,21 @@ type sweepCell struct {
 
 	lock         impl.Entry
 	variedFaults []variedFault
+	mixed        bool // see Sweep.Mixes
 }
 
 func (c *sweepCell) result(seed uint64, a *answer) measure.SweepRun {
 	run := c.labels
 	run.Seed, run.Summary, run.Result, run.Shown = seed, a.Summary, a.Result, a.shown()
 	countOnlyAskedProbes(&run, a.Probed)
+	if c.mixed {
+		countOnlyComparable(&run, &a.Tally)
+	}
 	if problems := slices.Concat(a.Failures.First, a.Crashes.First); len(problems) > 0 {
 		run.Error = problems[0].Text
 	}
 	if run.Summary != nil {
-		run.MissedFault, run.Unchecked = c.missedFault(&a.Tally), c.unchecked(&a.Tally)
+		run.MissedFaults, run.Unchecked = c.missedFaults(&a.Tally), c.unchecked(&a.Tally)
 		run.Undecided, run.Unexercised = withoutVerdict(&run, &a.Tally)
 	}
 	return run
@@ -276,8 +280,8 @@ func (s *Sweep) plan() (cells []sweepCell, err error) {
 			labels.Workload = workloadOf(varied, lock)
 			labels.Workload.Directions = e.directions(values)
 			cells = append(cells, sweepCell{varied, task{
-				Scenario: string(varied.YAML()), Implementation: e.Implementation, Transport: s.Transport, Measured: true,
-			}, labels, lock, e.variedFaults(varied, values)})
+				Scenario: string(varied.YAML()), Implementation: e.Implementation, Transport: s.transport(), Measured: true,
+			}, labels, lock, e.variedFaults(varied, values), s.Mixes()})
 		}
 	}
 	return cells, nil

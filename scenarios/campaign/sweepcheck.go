@@ -10,12 +10,11 @@ import (
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
-// Check refuses a sweep whose question no run can answer: it counts a bug pattern that none of its locks can show, or
+// Check refuses a sweep whose question no run can answer: it counts what one of its locks cannot show, or
 // varies a fault that always comes too late. The notes name the first value of each fault that the heal cuts short,
 // and the similar faults that it does not replace.
 //
@@ -26,10 +25,8 @@ func (s *Sweep) Check() (notes []string, err error) {
 	if err != nil || len(cells) == 0 {
 		return nil, err
 	}
-	for find := range strings.SplitSeq(s.Find, ",") {
-		if !slices.ContainsFunc(cells, func(c sweepCell) bool { return c.cannotShow(find) == "" }) {
-			return nil, fmt.Errorf("--find %s: %s", find, cells[0].cannotShow(find))
-		}
+	if err := refuseUnmeasurable(cells, s.Find); err != nil {
+		return nil, err
 	}
 	for _, values := range s.Variations {
 		note, err := checkHeal(cells, values[0].Quantity)
@@ -112,14 +109,28 @@ func checkHeal(cells []sweepCell, q scenarios.Quantity) (note string, err error)
 	return "", err
 }
 
-// missedFault reports whether a run ended without injecting one of the varied faults.
-func (c *sweepCell) missedFault(t *Tally) bool {
+// missedFaults lists the faults that a run has planned and not injected. A varied one is measure.VariedFault.
+func (c *sweepCell) missedFaults(t *Tally) (missed []string) {
 	expectation, _ := c.scenario.Expects(c.lock.Name)
-	if len(t.Faults) != len(c.scenario.FaultsFor(expectation)) {
-		return false
+	templates := c.scenario.FaultsFor(expectation)
+	if len(t.Faults) != len(templates) {
+		return nil
 	}
 	struck := func(i int) bool { return t.Faults[i].Struck > 0 }
-	return slices.ContainsFunc(c.variedFaults, func(f variedFault) bool { return !slices.ContainsFunc(f.indices, struck) })
+	planned := func(i int) bool { return t.Faults[i].Planned > 0 }
+	isMissed := func(f variedFault) bool {
+		return slices.ContainsFunc(f.indices, planned) && !slices.ContainsFunc(f.indices, struck)
+	}
+	if slices.ContainsFunc(c.variedFaults, isMissed) {
+		missed = append(missed, measure.VariedFault)
+	}
+	for i, template := range templates {
+		isVaried := slices.ContainsFunc(c.variedFaults, func(f variedFault) bool { return slices.Contains(f.indices, i) })
+		if planned(i) && !struck(i) && !isVaried && !slices.Contains(missed, template.String()) {
+			missed = append(missed, template.String())
+		}
+	}
+	return missed
 }
 
 // unchecked lists what the sweep counts and the run did not look for.
@@ -167,41 +178,4 @@ func withoutVerdict(run *measure.SweepRun, t *Tally) (undecided, unexercised []s
 		}
 	}
 	return undecided, unexercised
-}
-
-func recognizesPatterns(s *scenarios.Scenario, lock impl.Entry) bool {
-	return !s.IsBlackBox(lock) || s.Server == scenarios.RedisMachine && s.Servers <= 1
-}
-
-// NoTableResults says why a run lacks the properties of measure.IsResult.
-const NoTableResults = "only a lock has this result, and not with --gate-view; use resource, token-order or liveness"
-
-// cannotShow says why no run of the cell can show a bug pattern or a result of the table; "" if one can.
-func (c *sweepCell) cannotShow(find string) string {
-	if measure.IsResult(checker.Property(find)) && !c.labels.TableResults {
-		return NoTableResults
-	}
-	m, known := mechanism.Named(find)
-	if !known {
-		return ""
-	}
-	instead := fmt.Sprintf("count a property such as %s", checker.MutualExclusion)
-	expectation, _ := c.scenario.Expects(c.lock.Name)
-	isPattern := func(f scenarios.MustFind) bool { return mechanism.Known(f.What) }
-	if i := slices.IndexFunc(expectation.Find, isPattern); i >= 0 {
-		instead = fmt.Sprintf("did you mean %s, which scenario %s shows?", expectation.Find[i].What, c.scenario.Name)
-	}
-	onRedis := c.scenario.Server == scenarios.RedisMachine
-	switch family := m.Ref[:1]; {
-	case onRedis && (family == "Z" || family == "G"):
-		return fmt.Sprintf("%s is a bug of locks on ZooKeeper, and %s is on Redis; %s", m.Name, c.lock.Name, instead)
-	case !onRedis && (family == "R" || family == "M") && m != mechanism.DeadRecordStays: // a node can stay too
-		return fmt.Sprintf("%s is a bug of locks on Redis, and %s is on ZooKeeper; %s", m.Name, c.lock.Name, instead)
-	case family == "M" && !c.lock.Servers:
-		return fmt.Sprintf("%s is a bug of locks on several servers, and %s uses one; %s", m.Name, c.lock.Name, instead)
-	case !recognizesPatterns(c.scenario, c.lock):
-		return fmt.Sprintf("%s is checked as a black box, which gives bug patterns only on one Redis server; %s",
-			c.lock.Name, instead)
-	}
-	return ""
 }

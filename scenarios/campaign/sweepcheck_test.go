@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
@@ -25,7 +26,10 @@ func TestSweepCheck(t *testing.T) {
 		vary, find, refusal string
 		notes               int
 	}{
-		{"skew c2=-100ms,100ms", "R1,L1,clobber", "", 0},
+		{"skew c2=-100ms,100ms", "R1,clobber", "", 0},
+		{"clients=3", "L1", "black-box: true", 0},
+		{"clients=3", "order", "guarantees no order", 0},
+		{"clients=3", "token-order", "no fencing token", 0},
 		{"clients=3", "R1,Z3", "did you mean R1", 0},
 		{"clients=3", "M1", "several servers", 0},
 		{"skew c9=1ms", "", `no machine "c9"`, 0},
@@ -42,14 +46,19 @@ func TestSweepCheck(t *testing.T) {
 	}
 }
 
-func TestSweepTakesAPatternOfOneOfItsLocks(t *testing.T) {
-	sweep := sweepIn(t, "zk-herd", "clients=3", "Z3,R1", "zk/fair")
-	if _, err := sweep.Check(); err == nil {
-		t.Error("a lock on ZooKeeper is searched for R1")
-	}
-	sweep.Entrants = append(sweep.Entrants, sweepIn(t, "dead-record", "clients=3", "", "redis/getset").Entrants...)
-	if _, err := sweep.Check(); err != nil {
-		t.Error(err)
+func TestSweepRefusesWhatOneLockCannotShow(t *testing.T) {
+	for find, refusal := range map[string]string{
+		"clobber,R1,stuck,liveness": "", "orphan": "only a built-in lock's decoded data", "R13": "only decoded data show",
+		"release": "checked differently", "Z3": "on ZooKeeper",
+	} {
+		sweep := sweepIn(t, "dead-record", "clients=3", find, "redis/getset", "redis/getset-repaired")
+		blackBox := *sweep.Entrants[1].Scenario
+		blackBox.BlackBox = true
+		sweep.Entrants[1].Scenario = &blackBox
+		_, err := sweep.Check()
+		if (err == nil) != (refusal == "") || err != nil && !strings.Contains(err.Error(), refusal) {
+			t.Errorf("--find %s: got %v, want %q", find, err, refusal)
+		}
 	}
 }
 
@@ -64,7 +73,7 @@ func TestSweepRefusesNoPatternThatOccurs(t *testing.T) {
 			}
 			for _, find := range e.Find {
 				checked++
-				if why := (&sweepCell{scenario: s, lock: lock}).cannotShow(find.What); why != "" {
+				if why := Unmeasurable(s, lock, find.What); why != "" {
 					t.Errorf("%s: %s", s.Name, why)
 				}
 			}
@@ -87,8 +96,8 @@ func TestSweepRunsSayWhatTheyDidNotTest(t *testing.T) {
 			t.Fatalf("%s: %d runs, %v", vary, len(runs), err)
 		}
 		for i, run := range runs {
-			if run.MissedFault != want[i] || !slices.Equal(run.Unchecked, []string{"order"}) {
-				t.Errorf("%s: the fault was missed: %v; unchecked: %q; %s", run.Varied(), run.MissedFault, run.Unchecked, run.Error)
+			if slices.Contains(run.MissedFaults, measure.VariedFault) != want[i] || !slices.Equal(run.Unchecked, []string{"order"}) {
+				t.Errorf("%s: missed faults: %q; unchecked: %q; %s", run.Varied(), run.MissedFaults, run.Unchecked, run.Error)
 			}
 		}
 	}

@@ -64,6 +64,8 @@ type Probe struct {
 	Broke    bool
 	Tested   int    // seeds that could have shown a violation; see Envelope.count
 	Seed     uint64 // the failing seed, or else the first
+	// NeverInjected are the faults that its seeds have lacked.
+	NeverInjected []string
 }
 
 // Bound is the result of a bisection.
@@ -229,6 +231,8 @@ type Cell struct {
 	Ran      int
 	Violated int
 	Untested int // seeds that could not have shown a violation
+	// NeverInjected are the faults that its seeds have lacked.
+	NeverInjected []string
 }
 
 // Grid runs all seeds for each pair of values. The first axis varies fastest.
@@ -279,6 +283,7 @@ func (e *Envelope) Grid(ctx context.Context, x, y Axis) ([]Cell, error) {
 		}
 		violated, tested := e.count(row)
 		cells[i].Ran, cells[i].Violated, cells[i].Untested = row.Ran, violated, row.Ran-tested
+		cells[i].NeverInjected = row.NeverInjected()
 	}
 	return cells, nil
 }
@@ -306,8 +311,13 @@ func (e *Envelope) check() error {
 	case !measure.IsResult(e.Property) && !e.Property.Known():
 		return fmt.Errorf("no property is named %q: want one of %v", e.Property,
 			append(checker.Properties(), measure.StaleWrite, measure.Stuck, measure.TokenRefused))
-	case measure.IsResult(e.Property) && (e.GateView || !e.Scenario.Measured().HasTableResults(lock.Guarantees)):
-		return fmt.Errorf("--property %s: %s", e.Property, campaign.NoTableResults)
+	}
+	s := e.Scenario
+	if !e.GateView {
+		s = s.Measured()
+	}
+	if why := campaign.Unmeasurable(s, lock, string(e.Property)); why != "" {
+		return fmt.Errorf("--property %s: %s", e.Property, why)
 	}
 	return runner.Check(runner.Setup{Scenario: e.Scenario, Implementation: e.Implementation, Locks: e.Locks, Seed: 1})
 }
@@ -326,6 +336,7 @@ func (e *Envelope) try(ctx context.Context, s *scenarios.Scenario, progress func
 	row := rows[0]
 	_, tested := e.count(row)
 	p := &Probe{Scenario: s, Ran: row.Ran, Broke: row.Catch != nil, Tested: tested, Seed: e.Seeds.At(0)}
+	p.NeverInjected = row.NeverInjected()
 	if p.Broke {
 		p.Seed = row.Catch.Seed
 	}

@@ -46,6 +46,9 @@ func TestNumbersCanBeRecomputed(t *testing.T) {
 			runs[i].columns["clients"], runs[i].columns["varied_value"] = float64(s.Clients), float64(s.Clients)
 			columns := slices.Concat(slices.Collect(maps.Keys(line)), slices.Collect(maps.Keys(runs[i].columns)))
 			g.compareLine(s, "sweep.csv", line, runs[i].columns, where(columns, isMeasure))
+			if line["lower_bounds"] != "" && len(runs[i].unfinished) == 0 {
+				g.violation(s, "sweep.csv has the lower bounds %s, although every wait has ended", line["lower_bounds"])
+			}
 		}
 		totals := chart.Sweep{Totals: results.Totals()}
 		for _, kind := range chart.SweepKinds() {
@@ -57,7 +60,7 @@ func TestNumbersCanBeRecomputed(t *testing.T) {
 func isMeasure(column string) bool {
 	return !slices.Contains([]string{
 		"varied", "scenario", "implementation", "knobs", "lease_s", "latency_least_s", "latency_most_s", "seed", "result",
-		"shown", "error", "steady", "server",
+		"shown", "error", "steady", "server", "lower_bounds",
 	}, column)
 }
 

@@ -288,7 +288,10 @@ func meanWait(finished, unfinished []float64) float64 {
 
 func (r *recount) countWaits() {
 	r.waits, r.unfinished = lengths(r.counted)
-	r.quantiles("wait", "_s", r.waits)
+	r.columns["wait_greatest_s"] = quantile(r.waits, 1)
+	for name, share := range map[string]float64{"p50": 0.5, "p99": 0.99, "p999": 0.999} {
+		r.columns["wait_"+name+"_s"] = sample{r}.waitPercentile(share)
+	}
 	r.columns["unfinished"], r.columns["unfinished_greatest_s"] = float64(len(r.unfinished)), quantile(r.unfinished, 1)
 	r.columns["wait_mean_s"] = meanWait(r.waits, r.unfinished)
 	if readers := where(r.counted, func(a *acquire) bool { return a.Read }); len(readers) > 0 {

@@ -114,7 +114,7 @@ func (t *comparison) writePage(w io.Writer, plots []plot) (err error) {
 	for _, p := range plots {
 		shown := pagePlot{Title: p.title, Note: p.note, Place: p.place}
 		if p.figure != nil {
-			shown.Method = p.figure.Caption()
+			shown.Method = p.figure.CaptionWithMethod()
 			shown.SVG, err = embeddedSVG(p.figure, pageFigureWidth)
 			if err != nil {
 				return err

@@ -156,5 +156,7 @@ func perform(cmd *cobra.Command, name string, runs *campaign.Sweep) (*sweep.Tota
 	}
 	runs.Progress = progress.Runs
 	err = runs.Each(cmd.Context(), results.Add)
-	return results.Totals(), cmp.Or(err, cmd.Context().Err())
+	totals := results.Totals()
+	totals.Origin = plots.SweepOrigin()
+	return totals, cmp.Or(err, cmd.Context().Err())
 }

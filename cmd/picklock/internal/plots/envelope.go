@@ -39,6 +39,7 @@ type envelopeCommand struct {
 	drafts map[string]string // of the runs, by their side
 	names  []string          // of the axes, and then the labels of the formulas
 	varied []envelope.Axis
+	missed string // see missedFaults
 }
 
 // NewEnvelope makes the command envelope.

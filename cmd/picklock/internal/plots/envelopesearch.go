@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 
 	"github.com/spf13/cobra"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
@@ -66,6 +68,7 @@ func (e *envelopeCommand) bisect(cmd *cobra.Command, axis envelope.Axis) error {
 		code = cli.ExitUnknown
 	}
 	sayConfidence(out, bound.Probes)
+	e.missed = missedFaults(bound.Probes)
 	var probes []chart.Probe
 	for _, p := range bound.Probes {
 		probes = append(probes, chart.Probe{
@@ -98,12 +101,26 @@ func (e *envelopeCommand) writeFigure(out io.Writer, s *scenarios.Scenario, draw
 	if err == nil && s.DropsPackets() {
 		figure = figure.WithWarning(sweep.PacketLossWarning)
 	}
+	if err == nil && e.missed != "" {
+		table.Wrap(out, "", "", e.missed)
+		figure = figure.WithWarning(e.missed)
+	}
 	if err == nil && e.gateView {
 		table.Wrap(out, "", "", sweep.GateViewWarning)
 		figure = figure.WithWarning(sweep.GateViewWarning)
 	}
 	return e.figures.write(out, e.folder, envelopeName, func() (*chart.Figure, error) { return figure, err },
 		e.publishRuns)
+}
+
+// missedFaults says at how many values the runs lacked a fault of the scenario; "" if they did at none.
+func missedFaults(probes []*envelope.Probe) string {
+	lacking := slices.DeleteFunc(slices.Clone(probes), func(p *envelope.Probe) bool { return p.NeverInjected == nil })
+	if len(lacking) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("A fault was never injected at %d of %s, first %q.", len(lacking),
+		quantity.Plural(len(probes), "point"), lacking[0].NeverInjected[0])
 }
 
 // sayConfidence states how often a value may fail although none of its seeds did.
@@ -116,7 +133,13 @@ func sayConfidence(out io.Writer, probes []*envelope.Probe) {
 }
 
 func (e *envelopeCommand) subject() string {
-	return fmt.Sprintf("%s of %s with %s", e.search.Property, e.flags.Named[0], e.search.Scenario.Name)
+	property := string(e.search.Property)
+	if e.search.Property == checker.Linearizability && e.gateView {
+		property += " (all calls)"
+	} else if e.search.Property == checker.Linearizability {
+		property += " (grants)"
+	}
+	return fmt.Sprintf("%s of %s with %s", property, e.flags.Named[0], e.search.Scenario.Name)
 }
 
 func (e *envelopeCommand) phaseAxis(i int, a envelope.Axis) chart.PhaseAxis {
@@ -145,7 +168,9 @@ func (e *envelopeCommand) grid(cmd *cobra.Command, x, y envelope.Axis) (err erro
 	broken, violated, untested, runs := 0, 0, 0, 0
 	var probes []*envelope.Probe
 	for _, c := range cells {
-		probes = append(probes, &envelope.Probe{Broke: c.Violated > 0, Tested: c.Ran - c.Untested})
+		probes = append(probes, &envelope.Probe{
+			Broke: c.Violated > 0, Tested: c.Ran - c.Untested, NeverInjected: c.NeverInjected,
+		})
 		phase.Cells = append(phase.Cells, chart.PhaseCell{
 			X: c.X, Y: c.Y, Seeds: c.Ran, Violated: c.Violated, Untested: c.Untested,
 		})
@@ -155,6 +180,7 @@ func (e *envelopeCommand) grid(cmd *cobra.Command, x, y envelope.Axis) (err erro
 	fmt.Fprintf(out, "%s: violated at %d of %d points, in %d of %d runs\n", e.subject(), broken, len(cells),
 		violated, runs)
 	sayConfidence(out, probes)
+	e.missed = missedFaults(probes)
 	err = e.writeFigure(out, cells[len(cells)-1].Scenario, func() (*chart.Figure, error) { return chart.PhasePlot(phase) })
 	if err == nil && untested == runs {
 		return cli.Fail(cli.ExitUnknown, fmt.Sprintf("no run exercised %s", e.search.Property))

@@ -19,6 +19,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/reports/page"
+	"github.com/picklock-dev/picklock/scenarios/table"
 )
 
 // plotCommand is "plot" with its flags.
@@ -72,6 +73,7 @@ func (p *plotCommand) run(cmd *cobra.Command, args []string) (err error) {
 	if cmd.Flags().Changed("impl") && len(p.locks) == 0 {
 		return cli.Usage("--impl: want the locks to draw, with commas")
 	}
+	p.locks = table.ExpandFamilies(p.locks)
 	if file := savedSweep(args[0]); file != "" && len(args) == 1 {
 		return p.redraw(cmd, file)
 	}
@@ -80,7 +82,7 @@ func (p *plotCommand) run(cmd *cobra.Command, args []string) (err error) {
 			return cli.Usage("--%s: want the directory of one sweep, with its %s", flag, SavedSweepFile)
 		}
 	}
-	if p.kinds, err = p.kindsAmong(cmd, chart.PlotKinds()); err != nil {
+	if p.kinds, err = kindsAmong(cmd, p.kinds, chart.PlotKinds()); err != nil {
 		return err
 	}
 	result := plotKind(FigureFiles("", p.kinds...)...)
@@ -149,16 +151,18 @@ func (p *plotCommand) readSamples(cmd *cobra.Command, all []string) (samples []c
 }
 
 // kindsAmong checks the kinds of plots that were asked for; without the flag they are all.
-func (p *plotCommand) kindsAmong(cmd *cobra.Command, all []string) (kinds []string, err error) {
+func kindsAmong(cmd *cobra.Command, named, all []string) (kinds []string, err error) {
 	if !cmd.Flags().Changed("kind") {
 		return all, nil
 	}
-	for kind := range strings.SplitSeq(strings.Join(p.kinds, ","), ",") {
+	for kind := range strings.SplitSeq(strings.Join(named, ","), ",") {
 		kind = strings.TrimSpace(kind)
 		if !slices.Contains(all, kind) {
 			return nil, cli.Usage("--kind %q: want one of %s", kind, strings.Join(all, ", "))
 		}
-		kinds = append(kinds, kind)
+		if !slices.Contains(kinds, kind) {
+			kinds = append(kinds, kind)
+		}
 	}
 	return kinds, nil
 }

@@ -18,9 +18,11 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/near"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/reports/sweep"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/table"
 )
 
 // sweepCommand is "sweep" with its flags.
@@ -31,6 +33,7 @@ type sweepCommand struct {
 	vary    [][]scenarios.Variation
 	find    string
 	labels  []string
+	kinds   []string
 	grants  int
 	profile string
 
@@ -76,8 +79,8 @@ Where clients repeat for ever with no other fault, a sweep measures a steady
 state, on servers that take time. "picklock calibrate" measures that on yours.
 
 Sweep counts the runs with a violation, or with --find those that show a bug.
-The results of "picklock compare" are mutual-exclusion, linearizability,
-stale-write, stuck and token-refused.
+The results of "picklock compare" are mutual-exclusion, linearizability (of the
+grants), stale-write, stuck and token-refused.
 Every overlap counts, and a holder stops only if its lock tells it to.
 Violations do not change the exit code: it is 0, or 2 if a run failed, the sweep
 was interrupted, or --budget cut the default seeds short. Finished runs are
@@ -100,13 +103,14 @@ func NewSweep(in *source.LockSource) *cobra.Command {
 		RunE: s.run,
 	}
 	s.flags.Register(cmd, fmt.Sprintf("`seeds` of each combination (default 1-%d, or 1-%d for a steady state)", sweepSeeds,
-		steadySeeds), "`locks` to compare, with commas (default those that the "+
-		"scenario names, or "+strings.Join(SweepLocks, ", ")+")",
+		steadySeeds), "`locks` to compare, with commas, or the families "+strings.Join(table.FamilyNames(), ", ")+
+		" (default those that the scenario names, or "+strings.Join(SweepLocks, ", ")+")",
 		"output `directory` (default "+cli.OutputFolder+"/sweep/SCENARIO/QUANTITY)")
 	s.flags.RegisterBudget(cmd)
 	s.figures.register(cmd)
 	s.figures.registerScales(cmd)
 	s.real.register(cmd)
+	cmd.Flags().StringSliceVar(&s.kinds, "kind", nil, "`kinds` of plots, such as throughput,wait-p99 (default all)")
 	registerLabels(cmd, &s.labels)
 	registerPredictions(cmd, &s.predicted)
 	registerGateView(cmd, &s.gateView)
@@ -122,7 +126,8 @@ func NewSweep(in *source.LockSource) *cobra.Command {
 
 func registerGateView(cmd *cobra.Command, gateView *bool) {
 	cmd.Flags().BoolVar(gateView, "gate-view", false,
-		"as a CI check does, excuse the overlaps that no lease can prevent, and stop a holder at its lease")
+		"as a CI check does, excuse the overlaps that no lease can prevent, stop a holder at its lease, and ask for the "+
+			"linearizability of all calls, which is stricter")
 }
 
 // knownFinding checks what a mechanism or a property is called.
@@ -181,11 +186,15 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	table, err := disk.NewSpool()
+	s.kinds, err = kindsAmong(cmd, s.kinds, chart.SweepKinds())
+	if err != nil {
+		return err
+	}
+	rows, err := disk.NewSpool()
 	if err != nil {
 		return cli.Internal(err)
 	}
-	defer table.Close()
+	defer rows.Close()
 	names := slices.Concat(runs.Names(), s.quantities(), strings.Split(s.find, ","),
 		sweep.PredictionNames(len(s.predicted)))
 	labels, err := sweep.ParseLabels(s.labels, names)
@@ -198,7 +207,7 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 	if err := s.real.prepare(cmd, runs); err != nil {
 		return err
 	}
-	results := &sweep.Accumulator{Table: table}
+	results := &sweep.Accumulator{Table: rows}
 	err = s.plan(runs, results)
 	if err != nil {
 		return err
@@ -232,12 +241,12 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 	if cmd.Flags().Changed("out") {
 		folder = s.kind(folder, totals).Destination(folder, ran == all || ctx.Err() == nil)
 	} else {
-		folder, err = s.folder(cmd, runs, totals, table)
+		folder, err = s.folder(cmd, runs, totals, rows)
 	}
 	if err != nil {
 		return err
 	}
-	switch err = s.write(cmd, folder, runs, totals, table); {
+	switch err = s.write(cmd, folder, runs, totals, rows); {
 	case err == nil && ctx.Err() != nil:
 		return cli.Fail(cli.ExitUnknown, "interrupted "+progress+", which were written")
 	case err == nil && ran < all && !cmd.Flags().Changed("seeds"):
@@ -249,7 +258,7 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 // totals returns the results so far, with the user's labels and formulas.
 func (s *sweepCommand) totals(results *sweep.Accumulator, labels map[string]string) (*sweep.Totals, error) {
 	totals := results.Totals()
-	totals.Labels = labels
+	totals.Labels, totals.Origin = labels, SweepOrigin()
 	return totals, addPredictions(totals, s.predicted)
 }
 

@@ -12,7 +12,6 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/outdir"
-	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/reports/index"
 	"github.com/picklock-dev/picklock/reports/sweep"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -73,8 +72,9 @@ func (s *sweepCommand) write(
 	if s.found != nil {
 		files = append(files, disk.File{Name: foundFile, Write: disk.Text(s.found.ScenarioText)})
 	}
-	kinds := chart.SweepKinds()
-	if s.find != "" { // the figure that was asked for comes first
+	kinds := s.kinds
+	drawsFind := s.find != "" && slices.Contains(kinds, findPlot)
+	if drawsFind { // the figure that was asked for comes first
 		kinds = append([]string{findPlot}, slices.DeleteFunc(kinds, func(kind string) bool { return kind == findPlot })...)
 	}
 	err := writeResult(kind, folder, func(d *draft) error {
@@ -91,7 +91,7 @@ func (s *sweepCommand) write(
 	fmt.Fprintf(out, "\nwritten to %s:\n  %s (one row per run), %s (this table), %s,\n"+
 		"  each plot as .svg, .png, .pdf and .csv, and all of them in %s\n", folder, SweepFile, index.SummaryFile,
 		scenarios.ScenarioFile, SweepPageFile)
-	if s.find != "" {
+	if drawsFind {
 		fmt.Fprintf(out, "the plot for --find %s is %q\n", s.find, findPlot)
 	}
 	s.sayFound(out, folder, runs)

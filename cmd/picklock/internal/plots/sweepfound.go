@@ -4,8 +4,12 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strconv"
+	"strings"
 
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -25,7 +29,15 @@ func (s *sweepCommand) sayFound(out io.Writer, folder string, sweep *campaign.Sw
 	seed := strconv.FormatUint(run.Seed, 10)
 	words := []string{"hunt", file, "--impl", run.Implementation, "--seeds", seed + "-" + seed}
 	words = append(words, "--strategy", strategy.Uniform)
-	if sweep.Transport == runner.Wire && s.flags.In.Pkg == nil {
+	huntable := func(find string) bool {
+		return run.Shows(find) && (mechanism.Known(find) || checker.Property(find).Known())
+	}
+	finds := strings.Split(run.Find, ",")
+	if i := slices.IndexFunc(finds, huntable); i >= 0 {
+		words = append(words, "--find", finds[i])
+	}
+	lock, _ := sweep.Locks.Lookup(run.Implementation) // the sweep has run it
+	if !lock.Library && (sweep.Transport == runner.Wire || sweep.Mixes()) {
 		words = append(words, "--transport", string(runner.Wire))
 	}
 	if s.flags.In.Pkg != nil {

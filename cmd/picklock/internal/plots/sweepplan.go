@@ -7,9 +7,9 @@ import (
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
-	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/table"
 )
 
 // mostGrants is the largest window per client.
@@ -17,6 +17,7 @@ const mostGrants = 100_000
 
 // sweep reads the flags and loads the scenario, for each lock the one that is for its server.
 func (s *sweepCommand) sweep(cmd *cobra.Command, word string) (*campaign.Sweep, error) {
+	s.flags.Locks = table.ExpandFamilies(s.flags.Locks)
 	if err := s.flags.Read(cmd, sweepSeeds); err != nil {
 		return nil, err
 	}
@@ -35,7 +36,7 @@ func (s *sweepCommand) sweep(cmd *cobra.Command, word string) (*campaign.Sweep, 
 	}
 	for i, lock := range locks {
 		sweep.Options[i] = lock.Options
-		entrant, err := s.entrant(word, lock)
+		entrant, err := s.entrant(word, lock, sweep)
 		if err != nil {
 			return nil, err
 		}
@@ -68,7 +69,7 @@ func (s *sweepCommand) locks(word string) (locks []campaign.NamedLock, err error
 	return locks, nil
 }
 
-func (s *sweepCommand) entrant(word string, lock campaign.NamedLock) (campaign.Entrant, error) {
+func (s *sweepCommand) entrant(word string, lock campaign.NamedLock, sweep *campaign.Sweep) (campaign.Entrant, error) {
 	entry, err := s.flags.In.Locks.Catalogue().Lookup(lock.Name)
 	if err != nil {
 		return campaign.Entrant{}, err
@@ -80,34 +81,13 @@ func (s *sweepCommand) entrant(word string, lock campaign.NamedLock) (campaign.E
 	if s.scenarioText == nil {
 		s.scenarioWord, s.scenarioText = word, scenario.AsWritten()
 	}
+	if !entry.Library {
+		scenario = withReplicas(scenario, lock, sweep)
+	}
 	if i := slices.Index(s.quantities(), string(scenarios.VaryLoss)); i >= 0 {
 		scenario = withOwnLoss(s.flags.In, scenario, entry.Name, s.vary[i][0].Value)
 	}
 	return campaign.Entrant{Scenario: scenario, Implementation: entry.Name}, lock.CheckNotVaried(s.quantities())
-}
-
-// jobSweep keeps calling a job, so that there are rivals however long its work takes. The number of rounds, which no
-// run reaches, has whole runs measured: a steady state of long work would take days.
-const jobSweep = `name: job-calls
-about: Machines call the job again and again, without faults.
-clients: 3
-program:
-  others: [wait 0.1..0.3 leases + 0..0.2 longest, run 0.5..1 longest, repeat 1000]
-heal: 0s
-until: 10 leases + 5 longest
-`
-
-// scenarioFor loads a scenario. The default one depends on the subject.
-func (s *sweepCommand) scenarioFor(word string, entry impl.Entry) (*scenarios.Scenario, error) {
-	in := s.flags.In
-	switch {
-	case word == sweepScenario && entry.Guarantees.IsJob():
-		i := slices.IndexFunc(in.Pkg.Locks, func(d campaign.Description) bool { return d.Name == entry.Name })
-		return scenarios.ParseFor("job-calls.yaml", []byte(jobSweep), entry, in.Pkg.Locks[i].Servers, entry.Lease)
-	case word == sweepScenario && entry.Guarantees.IsLoop():
-		return nil, cli.Usage("%s is a leader loop: name a scenario for it, such as loop-crash", entry.Name)
-	}
-	return in.ScenarioFor(word, entry.Name)
 }
 
 // chooseMeasurement decides between a steady state and whole runs, and gives the servers their service times. The

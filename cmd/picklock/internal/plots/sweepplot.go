@@ -16,6 +16,8 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/table"
 	"github.com/picklock-dev/picklock/internal/base/textfile"
+	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/reports/sweep"
 )
@@ -64,6 +66,9 @@ func (f *figureFlags) drawSweep(out io.Writer, d *draft, totals *sweep.Totals, k
 	figuresOf := func(part *sweep.Totals) chart.Sweep {
 		return chart.Sweep{Totals: part, XScale: f.xScale, YScale: f.yScale}
 	}
+	if !f.cmd.Flags().Changed("kind") {
+		kinds = slices.DeleteFunc(slices.Clone(kinds), totals.IsForOtherSubjects)
+	}
 	maps, names := map[string]*chart.Figure{}, []string{}
 	for _, m := range figuresOf(totals).HeatMaps() {
 		if kind, _, _ := strings.Cut(m.Name, "-map"); slices.Contains(kinds, kind) {
@@ -99,6 +104,20 @@ func (f *figureFlags) drawSweep(out io.Writer, d *draft, totals *sweep.Totals, k
 		return 0, cli.Internal(err)
 	}
 	return len(all), nil
+}
+
+// SweepOrigin describes this process. It leaves out credentials, and the flags that change no result.
+func SweepOrigin() sweep.Origin {
+	words, args := []string{"picklock"}, os.Args[1:]
+	for i := 0; i < len(args); i++ {
+		flag, _, hasValue := strings.Cut(args[i], "=")
+		if flag != "--out" && flag != "--jobs" {
+			words = append(words, visible.WithoutCredentials(args[i], args[i]))
+		} else if !hasValue {
+			i++
+		}
+	}
+	return sweep.Origin{Version: artifact.Version(), Command: visible.Shell(words...)}
 }
 
 // savedSweep finds the file of the sweep that an argument of plot names; "" if it names none.
@@ -145,7 +164,7 @@ func (p *plotCommand) redraw(cmd *cobra.Command, file string) error {
 	if err := addPredictions(totals, p.predicted); err != nil {
 		return err
 	}
-	kinds, err := p.kindsAmong(cmd, chart.SweepKinds())
+	kinds, err := kindsAmong(cmd, p.kinds, chart.SweepKinds())
 	if err != nil {
 		return err
 	}

@@ -122,7 +122,7 @@ func (in *LockSource) ScenarioFor(word, lock string) (*scenarios.Scenario, error
 		return scenario, nil
 	}
 	// A measurement needs no black box, which would cost it the direct transport.
-	for _, s := range scenarios.Suite(entry, serversOf(entry), lease) {
+	for _, s := range scenarios.Suite(entry, ServersOf(entry), lease) {
 		if s.Name == word {
 			return s, nil
 		}

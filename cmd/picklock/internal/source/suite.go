@@ -16,7 +16,8 @@ const (
 	suiteServers = 5
 )
 
-func serversOf(lock impl.Entry) int {
+// ServersOf is how many servers a built-in lock gets.
+func ServersOf(lock impl.Entry) int {
 	if lock.Servers {
 		return suiteServers
 	}
@@ -26,7 +27,7 @@ func serversOf(lock impl.Entry) int {
 // builtInSuite is the suite that a user-supplied lock with the same guarantees would get.
 func builtInSuite(lock impl.Entry, lease time.Duration) []*scenarios.Scenario {
 	lock.Library = true
-	suite := scenarios.Suite(lock, serversOf(lock), lease)
+	suite := scenarios.Suite(lock, ServersOf(lock), lease)
 	for _, s := range suite {
 		s.BlackBox = true
 		s.Text = s.YAML()
