@@ -164,7 +164,9 @@ func (h *huntCommand) run(cmd *cobra.Command, args []string) error {
 // sayUntested names the faults that no seed has injected, and what a fruitless hunt could not have found.
 func sayUntested(out io.Writer, c *campaign.Campaign, row *campaign.Row, found bool) {
 	for _, fault := range row.NeverInjected() {
-		isSaid := func(r campaign.Reason) bool { return r.Kind == campaign.KindUntested && strings.Contains(r.Text, fault) }
+		isSaid := func(r campaign.Reason) bool {
+			return r.Kind == campaign.KindUntested && strings.Contains(r.Text, fault)
+		}
 		if found || !slices.ContainsFunc(row.Judgement.Reasons, isSaid) {
 			cli.WriteLine(out, "note: ", fmt.Sprintf("%q was never injected; check its trigger", fault))
 		}

@@ -182,7 +182,8 @@ func (n lineName) String() string {
 // add adds the i-th line. One that equals an earlier line of the same measure is not drawn over it: the legend says so.
 func (l *lines) add(i int, look draw.LineStyle, name lineName, points []point) {
 	for k := range l.curves {
-		if len(points) > 0 && l.curves[k].name.counted == name.counted && slices.EqualFunc(l.curves[k].points, points, func(a, b point) bool {
+		mayJoin := len(points) > 0 && l.curves[k].name.counted == name.counted
+		if mayJoin && slices.EqualFunc(l.curves[k].points, points, func(a, b point) bool {
 			return a.x == b.x && a.Estimate == b.Estimate && a.cell.Real == b.cell.Real &&
 				a.cell.SetApart == b.cell.SetApart && slices.Equal(a.flaws, b.flaws)
 		}) {

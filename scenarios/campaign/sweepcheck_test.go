@@ -96,7 +96,8 @@ func TestSweepRunsSayWhatTheyDidNotTest(t *testing.T) {
 			t.Fatalf("%s: %d runs, %v", vary, len(runs), err)
 		}
 		for i, run := range runs {
-			if slices.Contains(run.MissedFaults, measure.VariedFault) != want[i] || !slices.Equal(run.Unchecked, []string{"order"}) {
+			missed := slices.Contains(run.MissedFaults, measure.VariedFault)
+			if missed != want[i] || !slices.Equal(run.Unchecked, []string{"order"}) {
 				t.Errorf("%s: missed faults: %q; unchecked: %q; %s", run.Varied(), run.MissedFaults, run.Unchecked, run.Error)
 			}
 		}

@@ -216,7 +216,8 @@ func (c *client) redis(machine string, dial dialFunc) (server impl.Redis, open f
 	options := RedisOptions(c.machineContext(), dial, machine+redisPort)
 	wire := NewRedisClient(c.machineContext(), options)
 	context.AfterFunc(c.process.Context(), func() { _ = wire.Close() }) // or it goes on dialing a server that is gone
-	if c.run.rules.freeHandshakes { // it connects when a user's client would, so a fault can break neither one earlier
+	if c.run.rules.freeHandshakes {
+		// It connects at its first command, as a user's client does. Otherwise an earlier fault would break only this one.
 		return redislock.FromGoRedis(wire), func(context.Context) {}
 	}
 	return redislock.FromGoRedis(wire), func(ctx context.Context) { _ = wire.Ping(ctx).Err() }
