@@ -91,7 +91,8 @@ func isBeyondTheTable(lock, ablation string) bool {
 func optionFor(a impl.Ablation) string {
 	condition, _, _ := strings.Cut(a.About, ":")
 	return map[string]string{
-		"with renew=on": ":renew=on", "with replicas": ":replicas=2", "with grace": ":grace=on:replicas=1",
+		"with renew=on": ":renew=on", "with grace": ":grace=on:replicas=1",
+		"with replicas": ":recovery-wait=off:replicas=2", // the wait would hide the overlap
 	}[condition]
 }
 
