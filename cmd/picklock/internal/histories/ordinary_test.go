@@ -53,6 +53,12 @@ func TestOrdinaryFiles(t *testing.T) {
 				"1 ok acquire :time 1, 0 invoke release :time 2", "", violated, "",
 		},
 		{
+			"release after a refusal in a tie", "1 invoke acquire :time 9, 1 ok acquire :time 9, " +
+				"0 invoke try-acquire :time 9, 0 fail try-acquire :time 9, 0 invoke release :time 9, " +
+				"0 fail release :time 10, 1 invoke release :time 11, 1 ok release :time 12, " +
+				"0 invoke acquire :time 13, 0 ok acquire :time 14", "", holds, "",
+		},
+		{
 			"tie in a register", "0 invoke read :time 1, 0 ok read :value 1 :time 2, 1 invoke write :value 1 :time 2", "",
 			holds, "",
 		},
