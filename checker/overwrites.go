@@ -35,8 +35,9 @@ func (tl *Timeline) observedClobber(f *findings) Verdict {
 		}
 		replaced++
 		id := tl.CallOf(w.Position)
-		expired := old.Expires == 0 && w.Time >= old.Sent+tl.Header.Lease
-		if expired || id == none || !tl.lostBy(w, id) {
+		// A longer TTL only removes garbage, and what a release stores says that the lock is free.
+		isOver := w.Time >= old.Sent+tl.Header.Lease || tl.isOfRelease(old)
+		if isOver || id == none || !tl.lostBy(w, id) {
 			continue
 		}
 		o := &tl.operations[id]
@@ -50,6 +51,11 @@ func (tl *Timeline) observedClobber(f *findings) Verdict {
 	}
 	return holds("%s overwritten, each after its lease had expired or by the next holder",
 		quantity.Plural(replaced, "value"))
+}
+
+func (tl *Timeline) isOfRelease(w *ownership.Write) bool {
+	id := tl.CallOf(w.Position)
+	return id != none && tl.operations[id].f() == history.Release
 }
 
 func (tl *Timeline) writerOf(w *ownership.Write) int {
@@ -94,3 +100,6 @@ func wholeValue(request *history.Event) (value string, stores bool) {
 
 // NeedsDecodedData reports whether a workload shows the property only for a lock whose data picklock decodes.
 func (p Property) NeedsDecodedData() bool { return p != Clobber && slices.Contains(ofRecords, p) }
+
+// IsProbed reports whether the recovery check decides the property for a lock whose data are not decoded.
+func (p Property) IsProbed() bool { return probedOnly(p) }

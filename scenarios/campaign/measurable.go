@@ -32,7 +32,7 @@ func unmeasurableProperty(s *scenarios.Scenario, lock impl.Entry, p checker.Prop
 	g, blackBox := lock.Guarantees, s.IsBlackBox(lock)
 	isFencing := p == checker.TokenOrder || p == checker.ResourceFenced
 	switch {
-	case blackBox && p.NeedsDecodedData():
+	case blackBox && p.NeedsDecodedData() && !p.IsProbed():
 		return fmt.Sprintf("%s is checked as a black box, and only a built-in lock's decoded data show this in a workload",
 			lock.Name)
 	case blackBox && p == checker.Clobber && s.Server != scenarios.RedisMachine:
@@ -139,7 +139,7 @@ func refuseUnmeasurable(cells []sweepCell, finds string) error {
 				return fmt.Errorf("--find %s: %s", find, why)
 			}
 		}
-		if cells[0].mixed && isIncomparable(checker.Property(find)) {
+		if cells[0].mixed && slices.ContainsFunc(checker.Property(find).Members(), isIncomparable) {
 			return fmt.Errorf("--find %s: it is checked differently in a black box and in a built-in lock's decoded "+
 				"data; give the scenario \"black-box: true\" to compare them", find)
 		}

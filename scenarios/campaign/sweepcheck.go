@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
 // Check refuses a sweep whose question no run can answer: it counts what one of its locks cannot show, or
@@ -27,6 +28,10 @@ func (s *Sweep) Check() (notes []string, err error) {
 	}
 	if err := refuseUnmeasurable(cells, s.Find); err != nil {
 		return nil, err
+	}
+	if s.Mixes() && s.Transport != runner.Wire {
+		notes = append(notes, "beside a black box, the built-in locks use the real client library too, as with "+
+			"--transport wire; their results can differ from those of a sweep without it")
 	}
 	for _, values := range s.Variations {
 		note, err := checkHeal(cells, values[0].Quantity)

@@ -48,8 +48,8 @@ func TestSweepCheck(t *testing.T) {
 
 func TestSweepRefusesWhatOneLockCannotShow(t *testing.T) {
 	for find, refusal := range map[string]string{
-		"clobber,R1,stuck,liveness": "", "orphan": "only a built-in lock's decoded data", "R13": "only decoded data show",
-		"release": "checked differently", "Z3": "on ZooKeeper",
+		"clobber,R1,stuck": "", "not-early": "only a built-in lock's decoded data", "R13": "only decoded data show",
+		"release": "checked differently", "liveness": "checked differently", "Z3": "on ZooKeeper",
 	} {
 		sweep := sweepIn(t, "dead-record", "clients=3", find, "redis/getset", "redis/getset-repaired")
 		blackBox := *sweep.Entrants[1].Scenario
