@@ -124,6 +124,9 @@ type Environment struct {
 	// SessionTimeout returns the session timeout that ZooKeeper has granted (see zklock.WatchTimeout). If it is nil or
 	// returns zero, a lock has to assume Settings.Lease.
 	SessionTimeout func() time.Duration
+	// Dialed is the time on Clock just before ZooKeeper's connection was opened. If it is zero, the first acquire of
+	// zk/locker can take a quarter of the session timeout.
+	Dialed time.Time
 	// Dial opens a connection to another machine, as net.Dialer.DialContext does.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// TimeServer is the address (host:port) of the time service, empty where there is none.

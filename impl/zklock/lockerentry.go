@@ -39,7 +39,7 @@ func newLockerHandle(env impl.Environment, settings impl.Settings) (impl.Lock, e
 	runtime := locker.NewRuntime(env, locker.Options{})
 	config := backend.Config{
 		Client: completeClient{env.ZooKeeper}, Events: env.SessionEvents, Random: env.Random, Timing: s.timing,
-		ACL: s.acl, Prefix: s.name, Retry: s.retry, RetryMax: s.retryMax,
+		ACL: s.acl, Prefix: s.name, Retry: s.retry, RetryMax: s.retryMax, Dialed: env.Dialed,
 	}
 	var b locker.Backend
 	if connects {

@@ -87,6 +87,7 @@ func (s *zooKeeperSession) ping(context.Context) error {
 }
 
 func (s *zooKeeperSession) connect(ctx context.Context, environment *impl.Environment) error {
+	environment.Dialed = environment.Clock.Now()
 	conn, events, err := s.dial(ctx, s.sent)
 	if err != nil {
 		return err

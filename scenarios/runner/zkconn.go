@@ -24,6 +24,7 @@ const bufferBytes = 64 << 10
 // zooKeeperLink is a client's connection to the machine.
 type zooKeeperLink struct {
 	client   *client
+	dialed   time.Time
 	conn     *zk.Conn
 	events   *zklock.Session
 	sessions *session.Tracker
@@ -71,6 +72,7 @@ func (c *client) followSessions() *session.Tracker {
 func (l *zooKeeperLink) dial() error {
 	c, p := l.client, l.client.process
 	l.sessions, l.replies = c.followSessions(), &replyTimeout{}
+	l.dialed = p.Clock().Now()
 	provider := c.hosts()
 	conn, events, err := zk.Connect([]string{scenarios.ZooKeeperMachine}, c.run.scenario.Lease,
 		zk.WithDialer(func(network, address string, timeout time.Duration) (net.Conn, error) {

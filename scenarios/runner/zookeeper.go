@@ -205,7 +205,7 @@ func (z *zooKeeper) connect(c *client, environment *impl.Environment, elder []*c
 	environment.ZooKeeper = orderedZooKeeper{
 		Conn: l.conn, replyTimeout: l.replies, process: c.process, makers: &z.queue.makers,
 	}
-	environment.SessionEvents = l.events.Events()
+	environment.SessionEvents, environment.Dialed = l.events.Events(), l.dialed
 	environment.SessionTimeout = z.run.scenario.SessionTimeout
 	return l, nil
 }

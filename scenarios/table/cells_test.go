@@ -36,9 +36,8 @@ func TestEachFaultDoesHarm(t *testing.T) {
 		"failover":      {"redis/locker", Overlap, "redis/locker:replicas=1"},
 		"data-loss":     {"redis/setnx-px", Overlap, "redis/locker"},
 		// Only a lock that waits a lease before it enters survives this, and no built-in one on ZooKeeper does.
-		"session-expiry": {"zk/fair-repaired", Overlap, ""},
-		// No lock with a short first deadline survives catching-up. TestAgreesWithRealServers has the other forms.
-		"isolated-server": {"zk/locker", Overlap, ""},
+		"session-expiry":  {"zk/fair-repaired", Overlap, ""},
+		"isolated-server": {"zk/fair-repaired", Overlap, "zk/locker"},
 	}
 	for _, fault := range cases.Names {
 		w := witnesses[fault]
@@ -62,8 +61,9 @@ func TestCells(t *testing.T) {
 		{"zk/polling", "failover", "stuck"},
 		{"zk/fair", "expiry-race", "stuck"}, // as on real servers, although it can be stuck without the crash too
 		{"zk/fair", "none", "stuck"},
-		{"zk/locker", "isolated-server", "overlap"}, // on real servers too, and tokens stop its writes
-		{"zk/fair-repaired", "isolated-server", "overlap"},
+		{"zk/locker", "isolated-server", "ok"},
+		{"zk/locker!stall-ignored", "isolated-server/catching-up", "overlap"},
+		{"zk/fair-repaired", "isolated-server", "overlap"}, // on real servers too, and tokens stop its writes
 		{"zk/locker", "data-loss", "overlap refused"},
 		{"zk/fair-repaired", "data-loss", "overlap stuck refused"},
 		{"redis/setnx-px:tokens=counter", "data-loss", "overlap stale refused"},

@@ -57,10 +57,9 @@ func TestMutantsGetWorseRows(t *testing.T) {
 	}
 }
 
-// isolatedMutants overlap under isolated-server. So do their locks, but only in the form catching-up.
+// isolatedMutants overlap under isolated-server. So does their lock, but only in the form catching-up.
 var isolatedMutants = []string{
 	"zk/fair-repaired!read-proof", "zk/fair-repaired!sync-proof", "zk/fair-repaired!whole-timeout",
-	"zk/locker!deadline-from-answer", "zk/locker!read-proof", "zk/locker!sync-proof", "zk/locker!whole-timeout",
 }
 
 func TestMutantsOverlapInFurtherForms(t *testing.T) {
@@ -71,7 +70,7 @@ func TestMutantsOverlapInFurtherForms(t *testing.T) {
 			return tried.Name != "catching-up" && tried.Bad[Overlap] > 0
 		})
 	}
-	for _, lock := range append([]string{"zk/fair-repaired", "zk/locker"}, isolatedMutants...) {
+	for _, lock := range append([]string{"zk/fair-repaired"}, isolatedMutants...) {
 		if got, want := overlaps(lock), slices.Contains(isolatedMutants, lock); got != want {
 			t.Errorf("%s overlaps in a further form: %v, want %v", lock, got, want)
 		}

@@ -19,6 +19,7 @@ import (
 type Config struct {
 	Client          Client
 	Events          <-chan zk.Event // of the client's session; closed with the connection
+	Dialed          time.Time       // see impl.Environment; zero if Connect opens the connection
 	Random          io.Reader
 	Timing          recipe.Timing
 	ACL             []zk.ACL
@@ -68,7 +69,7 @@ type Backend struct {
 
 	// The rules for deadlines, names and order.
 	deadline  func(*recipe.Evidence) time.Time
-	tolerance func() time.Duration   // the longest delay that is not a stall
+	renewable func(*recipe.Evidence) bool
 	nodeName  func(id string) string // without the number
 	ordered   func(number int32) bool
 	ahead     func(c *contender, names []string) (predecessor, error)
@@ -92,19 +93,20 @@ func New(r *locker.Runtime, config Config) *Backend {
 
 func newBackend(r *locker.Runtime, config Config) *Backend {
 	b := &Backend{Config: config, limits: defaultLimits, runtime: r, queues: map[string]*queue{}}
-	b.deadline, b.tolerance = config.Timing.Deadline, config.Timing.Tolerance
+	b.deadline, b.renewable = config.Timing.ReportedDeadline, config.Timing.Renewable
 	b.ordered, b.ahead = recipe.Ordered, (*contender).findPredecessor
 	b.nodeName = func(id string) string { return id + "-" + config.Prefix }
 	b.renewals = locker.NewRenewals(r, b.renew)
 	b.orphans = orphans{backend: b, watches: map[string]watch{}}
 	b.overloads = map[string]*overload{}
-	b.current = &session{backend: b}
+	b.current = &session{backend: b, dialed: config.Dialed}
 	return b
 }
 
 func (b *Backend) start() {
 	b.client = &meteredClient{backend: b, slots: make(chan struct{}, b.limits.requests)}
 	b.runtime.Go(b.followSession)
+	b.runtime.Go(b.syncWhileIdle)
 }
 
 // Close closes the connection, if it is the Backend's own. That ends the session and deletes its nodes.

@@ -15,19 +15,31 @@ type Client interface {
 }
 
 // meteredClient sends all requests of a Backend. It bounds how many are in flight, and tells the session about
-// committed writes and slow replies. Nothing else moves a deadline.
+// committed writes and syncs. Nothing else moves a deadline.
 type meteredClient struct {
 	backend *Backend
 	slots   chan struct{}
 }
 
-// read sends a request that proves nothing about the session.
+// read sends a request that needs no quorum.
 func (m *meteredClient) read(request func(Client)) {
 	m.slots <- struct{}{}
 	defer func() { <-m.slots }()
-	sent := m.backend.runtime.Clock.Now()
 	request(m.backend.Client)
-	m.backend.checkStall(sent, 0)
+}
+
+const idleSyncPath = "/"
+
+// sync makes a round trip to the leader. It needs no permission, and the servers log nothing.
+func (m *meteredClient) sync() {
+	b := m.backend
+	m.read(func(c Client) {
+		s, sent := b.session(), b.runtime.Clock.Now()
+		_, err := c.Sync(idleSyncPath)
+		if err == nil && b.session() == s {
+			s.synced(sent)
+		}
+	})
 }
 
 // write sends a request that a quorum must commit.
@@ -47,10 +59,9 @@ func (m *meteredClient) writeNow(request func(Client) error) error {
 		// Only a new handshake takes the session back, and ZooKeeper 3.5 keeps the connection after a transaction.
 		_ = used.Close()
 	}
-	b.checkStall(sent, 0)
 	// The client library may keep a request, and send it in its next session.
 	if err == nil && b.session() == s {
-		s.committed(sent)
+		s.committed(sent, used)
 		b.noteLatency(b.runtime.Clock.Since(sent))
 	}
 	return err

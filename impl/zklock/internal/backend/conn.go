@@ -26,6 +26,7 @@ type conn struct {
 	net.Conn
 	transport *transport
 	server    string
+	opened    time.Time                 // before its handshake
 	heard     atomic.Pointer[time.Time] // the latest reply; nil before the connect response
 
 	// The library has one reader and one writer at a time.
@@ -43,7 +44,7 @@ const (
 )
 
 func newConn(t *transport, c net.Conn, server string) *conn {
-	return &conn{Conn: c, transport: t, server: server, reader: bufio.NewReader(c)}
+	return &conn{Conn: c, transport: t, server: server, opened: t.runtime.Clock.Now(), reader: bufio.NewReader(c)}
 }
 
 // Write reports no error, because the library would answer the request twice. It closes the connection instead, and
@@ -82,14 +83,13 @@ func (c *conn) Read(p []byte) (int, error) {
 // inspect reads the head of a frame, and clears its zxid.
 func (c *conn) inspect(head []byte) {
 	t, now, field := c.transport, c.transport.runtime.Clock.Now(), head[fieldOffset:]
-	if previous := c.heard.Load(); previous != nil {
+	if c.heard.Load() != nil {
 		xid, zxid := int32(binary.BigEndian.Uint32(head[lengthBytes:])), int64(binary.BigEndian.Uint64(field))
 		if clear(field); xid >= 0 && zxid > 0 { // events and pings have negative xids
 			t.zxid.Store(zxid)
 		}
 		if xid != eventXid { // an event does not show that the server hears the client
 			c.heard.Store(&now)
-			t.checkStall(*previous, t.timing.Timeout()/3) // the library pings that often
 		}
 		return
 	}

@@ -54,7 +54,7 @@ func dialBackend(r *locker.Runtime, config Config, e Ensemble) (*Backend, error)
 	t := &transport{runtime: r, dial: e.Dial, crashed: e.crashed, addresses: addresses{runtime: r, lookup: e.Lookup}}
 	config.Timing.Granted = t.grantedTimeout
 	b := newBackend(r, config)
-	t.timing, t.patience, t.checkStall = b.Timing, b.Timing.Timeout, b.checkStall
+	t.timing, t.patience = b.Timing, b.Timing.Timeout
 	t.urgent = func() bool { return len(b.renewals.Holds()) > 0 }
 	library, events, err := zk.Connect(e.Servers, config.Timing.Lease, zk.WithDialer(t.open), zk.WithHostProvider(t),
 		zk.WithLogger(t), zk.WithLogInfo(false), zk.WithMaxConnBufferSize(requestBytes), zk.WithMaxBufferSize(e.ReplyBytes))

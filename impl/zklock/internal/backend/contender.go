@@ -51,7 +51,7 @@ type node struct {
 	ignored   []string // children of that directory that no session owns
 }
 
-var errSlow = errors.New("ZooKeeper's replies take a third of the session timeout or longer; use a longer timeout")
+var errSlow = errors.New("ZooKeeper's replies take a quarter of the session timeout or longer; use a longer timeout")
 
 func newContender(q *queue, try *call) (*contender, error) {
 	id, err := lease.NewID(q.backend.Random)
@@ -202,20 +202,27 @@ func (c *contender) identify() error {
 	return err
 }
 
+// proofWrites is enough to use up old evidence and to span T/4 after it. If these writes leave too little time, the
+// server is slow, and further ones would not help.
+const proofWrites = 8
+
 // secure reports whether a node that is first in the queue can become a hold. Its session must be certain to last
-// until the first renewal. Usually the write that created the node has proved that.
+// until renewals take over. Usually the write that created the node has proved that.
 func (c *contender) secure() (won bool, err error) {
 	s := c.node.session
-	if s.timeLeft() < c.backend.reserve() {
-		if c.sleep(s.untilUnstalled()); c.ctx.Err() != nil {
+	for writes := 0; writes < proofWrites && !s.canHold(); writes++ {
+		if writes > 0 { // the first may confirm a new connection, which needs no wait
+			c.sleep(min(s.untilReported(), c.backend.Timing.Period()-s.latency()))
+		}
+		if c.ctx.Err() != nil || s != c.backend.session() {
 			return false, nil
 		}
 		if err := c.client.commit(check(c.node.path)); err != nil {
 			return false, c.rejoinIfGone(err)
 		}
-		if s == c.backend.session() && s.timeLeft() == 0 {
-			return false, errSlow
-		}
+	}
+	if s == c.backend.session() && s.timeLeft() == 0 {
+		return false, errSlow
 	}
 	return s == c.backend.session(), nil
 }

@@ -58,8 +58,11 @@ var mutations = map[string]func(m *mutant){
 		m.Client = readingChecker{Client: m.Client}
 		m.trustWholeTimeout()
 	},
-	"sync-proof":    func(m *mutant) { m.Client = readingChecker{Client: m.Client, syncs: true} },
-	"stall-ignored": func(m *mutant) { m.tolerance = func() time.Duration { return forever } },
+	"sync-proof": func(m *mutant) { m.Client = readingChecker{Client: m.Client, syncs: true} },
+	"stall-ignored": func(m *mutant) {
+		m.Client = noIdleSyncs{m.Client}
+		m.trustOneWrite()
+	},
 }
 
 // HasMutant reports whether NewMutant knows an ablation.
@@ -90,6 +93,11 @@ func startMutant(b *Backend, ablations []string) locker.Backend {
 	}
 	b.start()
 	return m.outer
+}
+
+// trustOneWrite assumes that the leader has heard the client's pings.
+func (b *Backend) trustOneWrite() {
+	b.deadline, b.renewable = b.Timing.Deadline, func(*recipe.Evidence) bool { return true }
 }
 
 func (m *mutant) trustWholeTimeout() {
@@ -133,6 +141,16 @@ func (c *credulousClient) Children(dir string) ([]string, *zk.Stat, error) {
 		names = []string{*c.own.Load()}
 	}
 	return names, stat, err
+}
+
+// noIdleSyncs fails the syncs of an idle session, and sends nothing for them.
+type noIdleSyncs struct{ Client }
+
+func (c noIdleSyncs) Sync(dir string) (string, error) {
+	if dir == idleSyncPath {
+		return "", zk.ErrNoServer
+	}
+	return c.Client.Sync(dir)
 }
 
 // lateWatcher loses the event that arrives just after a watch was set.
@@ -189,7 +207,12 @@ type staleSearcher struct {
 	created sync.Map // the name of each contender's latest node, by its ID
 }
 
-func (c *staleSearcher) Sync(dir string) (string, error) { return dir, nil }
+func (c *staleSearcher) Sync(dir string) (string, error) {
+	if dir == idleSyncPath {
+		return "", zk.ErrNoServer // it would make the server catch up too
+	}
+	return dir, nil
+}
 
 func (c *staleSearcher) Create(prefix string, data []byte, flags int32, acl []zk.ACL) (string, error) {
 	created, err := c.Client.Create(prefix, data, flags, acl)

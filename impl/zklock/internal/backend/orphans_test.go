@@ -79,7 +79,7 @@ func noSweeps(b *Backend) { b.limits.orphans = 0 }
 
 func TestLateCreateIsRemoved(t *testing.T) {
 	const abandoned, control = 2, 1
-	for _, pause := range []time.Duration{6 * time.Second, 3 * time.Minute} {
+	for _, pause := range []time.Duration{9 * time.Second, 3 * time.Minute} {
 		if left := pausedFollower(t, pause, abandoned, func(*Backend) {}); len(left) > 0 {
 			t.Errorf("a pause of %v leaves %q", pause, left)
 		}

@@ -25,7 +25,7 @@ type hold struct {
 func (b *Backend) keep(c *contender) *locker.Grant {
 	s := c.node.session
 	h := &hold{b.runtime.NewGrant(c.node.token, s.deadline(), c.release), c.node.path, s}
-	b.renewals.Add(h.grant, h, min(s.timeLeft()-b.reserve(), b.Timing.Period()))
+	b.renewals.Add(h.grant, h, min(s.timeLeft()-b.reserve(), s.untilRenewal()))
 	h.checkSession() // it may have ended before there was a hold to lose
 	return h.grant
 }

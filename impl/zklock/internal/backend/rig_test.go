@@ -111,7 +111,9 @@ func (r *rig) connect(addresses ...string) process {
 		_ = p.Close()
 		library.Close()
 	})
+	b.mutex.Lock()
 	b.Client = p.counts
+	b.mutex.Unlock()
 	r.mutate(b)
 	return p
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/zklock/internal/recipe"
 )
 
@@ -13,9 +14,13 @@ import (
 type session struct {
 	backend *Backend
 	id      int64 // 0 between two sessions
+	// dialed is a time before the session's first handshake, or zero. It is needed only on a connection of the
+	// catalogue's caller, where the Backend sees no handshake.
+	dialed time.Time
 
 	mutex    sync.Mutex // never held across a wait
 	evidence recipe.Evidence
+	latest   time.Time // when the latest request of the evidence was sent
 	until    time.Time // the latest deadline that the evidence has proved
 }
 
@@ -28,7 +33,15 @@ func (b *Backend) session() *session {
 	}
 	changed := id != b.current.id
 	if changed {
-		b.current = &session{backend: b, id: id}
+		next := &session{backend: b, id: id}
+		switch {
+		case b.transport != nil:
+		case id == 0:
+			next.dialed = b.runtime.Clock.Now() // the library dials again after an expiry
+		case b.current.id == 0:
+			next.dialed = b.current.dialed
+		}
+		b.current = next
 	}
 	s := b.current
 	b.mutex.Unlock()
@@ -54,34 +67,57 @@ func (b *Backend) followSession() {
 	}
 }
 
-// checkStall records a stall if a request or a timer has taken much longer than expected.
-func (b *Backend) checkStall(began time.Time, expected time.Duration) {
-	if elapsed := b.runtime.Since(began); elapsed > expected+b.tolerance() {
-		s, now := b.session(), b.runtime.Clock.Now()
-		s.mutex.Lock()
-		defer s.mutex.Unlock()
-		b.Timing.AddStall(&s.evidence, now.Add(-elapsed), now)
+// syncWhileIdle keeps the evidence fresh, so that the write that creates a node proves a deadline at once. Renewals do
+// that while there are holds.
+func (b *Backend) syncWhileIdle() {
+	for impl.Sleep(b.runtime.Context, b.runtime.Clock, b.Timing.SyncPeriod()) == nil && !b.closed.Load() {
+		if len(b.renewals.Holds()) == 0 {
+			b.client.sync()
+		}
 	}
 }
 
-// committed records a write of this session whose reply has just arrived.
-func (s *session) committed(sent time.Time) {
+// synced records a sync of this session whose reply has just arrived.
+func (s *session) synced(sent time.Time) {
 	b := s.backend
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	now := b.runtime.Clock.Now()
-	if last := s.evidence.Last.Sent; !last.IsZero() && b.suspendedSince(last) {
-		// The evidence is timed by a clock that has stood still, and no ping was sent meanwhile.
-		s.evidence, s.until = recipe.Evidence{}, time.Time{}
-		b.Timing.AddStall(&s.evidence, now.Add(-b.runtime.Since(last)), now)
+	if s.admitLocked(sent) {
+		b.Timing.AddSync(&s.evidence, recipe.Write{Sent: sent, Replied: b.runtime.Clock.Now()})
 	}
-	if b.suspendedSince(sent) {
+}
+
+// committed records a write of this session whose reply has just arrived. It was sent on the given connection or a
+// later one; nil stands for an unknown connection.
+func (s *session) committed(sent time.Time, on *conn) {
+	b := s.backend
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	if !s.admitLocked(sent) {
 		return
 	}
-	b.Timing.AddWrite(&s.evidence, recipe.Write{Sent: sent, Replied: now})
+	handshake := s.dialed
+	if on != nil {
+		handshake = on.opened
+	}
+	if !handshake.IsZero() && !b.suspendedSince(handshake) {
+		s.evidence.AddHandshake(handshake)
+	}
+	b.Timing.AddWrite(&s.evidence, recipe.Write{Sent: sent, Replied: b.runtime.Clock.Now()})
 	if deadline := b.deadline(&s.evidence); deadline.After(s.until) {
 		s.until = deadline
 	}
+}
+
+// admitLocked drops evidence that was timed by a clock that has since stood still. It reports whether a request may be
+// added.
+func (s *session) admitLocked(sent time.Time) bool {
+	b := s.backend
+	if !s.latest.IsZero() && b.suspendedSince(s.latest) {
+		s.evidence, s.until = recipe.Evidence{}, time.Time{}
+	}
+	s.latest = sent
+	return !b.suspendedSince(sent)
 }
 
 func (b *Backend) suspendedSince(t time.Time) bool {
@@ -98,11 +134,26 @@ func (s *session) deadline() time.Time {
 // timeLeft is the time until the deadline, and zero if that has passed.
 func (s *session) timeLeft() time.Duration { return max(s.backend.runtime.Until(s.deadline()), 0) }
 
-// untilUnstalled is how long a write must wait before it can prove the session again.
-func (s *session) untilUnstalled() time.Duration {
+// canHold reports whether a new hold would last until its renewals move the deadline.
+func (s *session) canHold() bool {
+	b := s.backend
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	return s.backend.Timing.UntilUnstalled(&s.evidence, s.backend.runtime.Clock.Now())
+	return b.runtime.Until(s.until) >= b.reserve() && b.renewable(&s.evidence)
+}
+
+// untilReported is how long a write must wait before it can prove more about the session.
+func (s *session) untilReported() time.Duration {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return s.backend.Timing.UntilReported(&s.evidence, s.backend.runtime.Clock.Now())
+}
+
+// untilRenewal is the time until one period after the latest write. It is negative if that has passed.
+func (s *session) untilRenewal() time.Duration {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return s.backend.runtime.Until(s.evidence.Last.Sent.Add(s.backend.Timing.Period()))
 }
 
 // latency is how long the latest write has taken.

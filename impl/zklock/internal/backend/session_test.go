@@ -10,6 +10,8 @@ import (
 
 	"github.com/go-zookeeper/zk"
 	"github.com/jonboulle/clockwork"
+
+	"github.com/picklock-dev/picklock/impl/zklock/internal/recipe"
 )
 
 // wantWaitForPing checks that a free lock is not granted before the leader can have heard of the session again.
@@ -23,7 +25,76 @@ func wantWaitForPing(r *rig, p process) error {
 	return lost(hold)
 }
 
-// No request is under way during the stall, so only the missing replies to pings show it.
+// Whenever a call comes, the write that creates its node proves a deadline. An idle Locker itself writes nothing.
+func TestIdleSessionGrantsAtOnce(t *testing.T) {
+	safeguard(t, func(r *rig) error {
+		r.roundTrip = r.timeout / 100
+		p := r.connect()
+		r.must(p.Do(r.t.Context(), "job", noWork))
+		for idle := time.Duration(0); idle < 2*r.timeout; idle += r.timeout / 23 {
+			time.Sleep(idle)
+			began := time.Now()
+			hold := r.acquire(p, "job")
+			if took := time.Since(began); took > 2*r.roundTrip {
+				return fmt.Errorf("after %v without a call, an acquire takes %v", idle, took)
+			}
+			r.must(hold.Release(r.t.Context()))
+		}
+		before := p.counts.transactions.Load()
+		if time.Sleep(r.timeout); p.counts.transactions.Load() > before {
+			return errors.New("the idle Locker has written")
+		}
+		return nil
+	}, func(b *Backend) { b.Client = noIdleSyncs{b.Client} })
+}
+
+// A follower that is cut off from the leader answers pings, but no sync. Here no delay shows that.
+func TestPingsProveNothing(t *testing.T) {
+	safeguard(t, func(r *rig) error {
+		p := r.connect()
+		p.counts.Client = noIdleSyncs{p.counts.Client}
+		time.Sleep(r.timeout * 9 / 10)
+		return wantWaitForPing(r, p)
+	}, (*Backend).trustOneWrite)
+}
+
+// The leader renews a session in the handshake, so a call after a reconnect does not wait for its ping.
+func TestHandshakeProvesTheSession(t *testing.T) {
+	safeguard(t, func(r *rig) error {
+		p := r.connect()
+		p.counts.Client = noIdleSyncs{p.counts.Client}
+		time.Sleep(2 * r.timeout)
+		p.set(closed)
+		p.set(none)
+		r.settle()
+		began := time.Now()
+		r.acquire(p, "job")
+		if took := time.Since(began); took > r.timeout/100 {
+			return fmt.Errorf("the acquire takes %v", took)
+		}
+		return nil
+	})
+}
+
+// After a stall of any length, a hold begins only if its renewals can keep it.
+func TestHoldAfterAStallLasts(t *testing.T) {
+	safeguard(t, func(r *rig) error {
+		for length := r.timeout / 5; length < r.timeout*6/10; length += r.timeout / 20 {
+			p := r.connect()
+			time.Sleep(r.timeout * 85 / 100)
+			p.stall(length)
+			time.Sleep(length)
+			hold := r.acquire(p, length.String())
+			if time.Sleep(r.timeout); lost(hold) != nil {
+				return fmt.Errorf("after a stall of %v: %w", length, lost(hold))
+			}
+			r.must(hold.Release(r.t.Context()))
+			r.must(p.Close())
+		}
+		return nil
+	}, func(b *Backend) { b.renewable = func(*recipe.Evidence) bool { return true } })
+}
+
 func TestStallBeforeTheCall(t *testing.T) {
 	safeguard(t, func(r *rig) error {
 		p := r.connect()
@@ -31,7 +102,7 @@ func TestStallBeforeTheCall(t *testing.T) {
 		p.stall(length)
 		time.Sleep(length + 2*r.roundTrip)
 		return wantWaitForPing(r, p)
-	}, func(b *Backend) { b.transport.checkStall = func(time.Time, time.Duration) {} })
+	}, (*Backend).trustOneWrite)
 }
 
 // laptop is a clock whose monotonic reading stands still while it is suspended.
@@ -67,7 +138,7 @@ func TestSuspensionVoidsTheEvidence(t *testing.T) {
 			hold := r.acquire(p, "before")
 			time.Sleep(r.timeout)
 			r.must(hold.Release(r.t.Context()))
-			clock.asleep.Store(int64(r.timeout * 9 / 10))
+			clock.asleep.Store(int64(r.timeout * 3 / 10)) // after a longer one, a reconnect would renew the session
 			return wantWaitForPing(r, p)
 		}, func(*Backend) {})
 		if passed := err == nil; passed != tells {

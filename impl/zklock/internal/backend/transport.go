@@ -20,14 +20,13 @@ import (
 // a hold: it notices a silent server after 2T/3, pauses for a second between rounds of dials, and waits almost 7 T for
 // a handshake. It also resolves host names only once, and never gives up a session that the servers refuse.
 type transport struct {
-	runtime    *locker.Runtime
-	timing     recipe.Timing
-	dial       zk.Dialer
-	urgent     func() bool          // reports whether a hold depends on the connection
-	patience   func() time.Duration // for how long servers may refuse the session
-	checkStall func(began time.Time, expected time.Duration)
-	crashed    <-chan struct{} // see Ensemble
-	library    *zk.Conn
+	runtime  *locker.Runtime
+	timing   recipe.Timing
+	dial     zk.Dialer
+	urgent   func() bool          // reports whether a hold depends on the connection
+	patience func() time.Duration // for how long servers may refuse the session
+	crashed  <-chan struct{}      // see Ensemble
+	library  *zk.Conn
 
 	current atomic.Pointer[conn]
 	granted atomic.Int64 // the session timeout

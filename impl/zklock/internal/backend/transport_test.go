@@ -22,6 +22,8 @@ func throughoutAPeriod(r *rig, age time.Duration, addresses []string, fault func
 	period := r.timeout / 10
 	for i, phase := range []time.Duration{period - time.Millisecond, 0, period / 4, period / 2, period * 3 / 4} {
 		p := r.connect(addresses...)
+		// A create just under T/4 after a sync is the worst case: only the second renewal moves its deadline.
+		time.Sleep(2*p.backend.Timing.SyncPeriod() + r.timeout*24/100)
 		hold := r.acquire(p, fmt.Sprint(i))
 		time.Sleep(age + phase - 2*r.roundTrip) // the hold's first write was sent two round trips before it began
 		fault(p)
@@ -43,9 +45,9 @@ func TestOutages(t *testing.T) {
 			age, length time.Duration
 			mutations   []func(*Backend) // that the shorter timeout shows
 		}{
-			"new, closed":  {closed, 0, timeout / 6, []func(*Backend){neverUrgent}},
-			"new, dropped": {dropped, 0, timeout / 6, []func(*Backend){neverUrgent, silenceIgnored}},
-			"new, delayed": {delayed, 0, timeout / 6, nil},
+			"new, closed":  {closed, timeout / 10, timeout / 6, []func(*Backend){neverUrgent}},
+			"new, dropped": {dropped, timeout / 10, timeout / 6, []func(*Backend){neverUrgent, silenceIgnored}},
+			"new, delayed": {delayed, timeout / 10, timeout / 6, nil},
 			"old, delayed": {delayed, timeout / 2, timeout * 2 / 5, nil},
 			"old, closed":  {closed, timeout / 2, timeout * 2 / 5, []func(*Backend){neverUrgent}},
 			"old, dropped": {dropped, timeout / 2, timeout * 2 / 5, []func(*Backend){silenceIgnored}},
@@ -72,13 +74,13 @@ func TestOutages(t *testing.T) {
 func TestFrozenServerIsReplaced(t *testing.T) {
 	safeguard(t, func(r *rig) error {
 		r.roundTrip = r.timeout / 100
-		return throughoutAPeriod(r, 0, []string{"b:1", "c:1"}, process.freezeServer)
+		return throughoutAPeriod(r, r.timeout/10, []string{"b:1", "c:1"}, process.freezeServer)
 	}, silenceIgnored)
 }
 
 func TestFrozenServerIsSkipped(t *testing.T) {
 	safeguard(t, func(r *rig) error {
-		return throughoutAPeriod(r, 0, []string{"b:1", "c:1"}, func(p process) {
+		return throughoutAPeriod(r, r.timeout/10, []string{"b:1", "c:1"}, func(p process) {
 			p.frozen = p.backend.transport.servers[1]
 			p.set(closed)
 			p.set(none)
@@ -212,7 +214,7 @@ func TestFrozenAddressOfAHostIsSkipped(t *testing.T) {
 			}
 			return []string{"127.0.0.1", "127.0.0.2"}, ctx.Err()
 		}
-		return throughoutAPeriod(r, 0, nil, func(p process) {
+		return throughoutAPeriod(r, r.timeout/10, nil, func(p process) {
 			silent.Store(true)
 			p.freezeServer()
 		})

@@ -44,34 +44,18 @@ func (c *contender) wait(ahead predecessor) (handedOver bool, err error) {
 		defer c.offer.Store(nil)
 	}
 	c.blocker.Store(&locker.ErrTaken)
-	c.awaitEvent(waiting, w)
-	return offer.await(c.ctx), nil
-}
-
-// awaitEvent returns when the watch fires or the context ends. Its timer shows a pause of the process.
-func (c *contender) awaitEvent(ctx context.Context, w watch) {
-	b := c.backend
-	interval := b.Timing.PingInterval()
-	for waiting := true; waiting; {
-		began, timer := b.runtime.Clock.Now(), b.runtime.Clock.NewTimer(interval)
-		// ranked: the timer changes nothing, and the caller looks at the context first
-		select {
-		case <-timer.Chan():
-		case <-w.events:
-			waiting = false
-		case <-ctx.Done():
-			waiting = false
-		}
-		timer.Stop()
-		b.checkStall(began, interval)
+	// ranked: the caller looks at the context first
+	select {
+	case <-w.events:
+	case <-waiting.Done():
 	}
+	return offer.await(c.ctx), nil
 }
 
 // sleep returns after pause, or when the context ends.
 func (c *contender) sleep(pause time.Duration) {
-	if b := c.backend; pause > 0 {
-		defer b.checkStall(b.runtime.Clock.Now(), pause)
-		_ = impl.Sleep(c.ctx, b.runtime.Clock, pause)
+	if pause > 0 {
+		_ = impl.Sleep(c.ctx, c.backend.runtime.Clock, pause)
 	}
 }
 

@@ -17,7 +17,7 @@ import (
 // A read proves nothing, because a partitioned follower serves reads for syncLimit ticks. Neither does a sync, which
 // a partitioned leader serves without a quorum (Leader.processSync). A committed write proves that no newer leader
 // existed when it was sent, and that the leader has received all earlier ping replies of the client's server.
-// That gives two bounds, of which the later one is the deadline:
+// That gives two bounds. A Locker relies only on the second. Repaired takes the later of the two.
 //
 //   - One write, sent at s. The client library pings every T/3, and its pings up to s - T/4 have been reported, so
 //     the session lasts until s + 5T/12. The lock relies on s + T/3, which leaves T/12 for late pings.
@@ -25,12 +25,15 @@ import (
 //     stall, only the last ping or write before that stall counts.
 //     This bound fails behind a follower that has just been cut off from the leader for less than syncLimit. That
 //     follower has answered the client's pings without reporting them, so the write can commit just before the session
-//     expires. Only the second bound is safe there, and waiting for it would add T/4 to an acquire.
-//   - Three writes a, b and c, where b was sent at least T/4 after the reply to a, and c after the reply to b. The
-//     leader pinged between a and b. The follower replied to that ping before it committed b, and that reply reached
-//     the leader before c. So the session lasts until T after a was sent, however long the client was stalled.
+//     expires.
+//   - Requests a and b that go through the leader, and a write c. b was sent at least T/4 after the reply to a, and c
+//     after the reply to b. The leader pinged between a and b. The follower replied to that ping before it answered b,
+//     and that reply reached the leader before c. So the session lasts until T after a was sent, however long the
+//     client or the follower was stalled. a and b may be syncs: if a deposed leader has served them, c needs a new
+//     connection. The leader itself renews the session in each handshake, so a handshake replaces both a and b.
 //
-// With a write every T/10, the second bound is 0.58 T after the latest write.
+// With a write every T/10, the second bound is 0.58 T after the latest write. With a sync every 3T/10, it is at least
+// 0.38 T after the next write, whenever that is sent.
 
 const (
 	renewalsPerTimeout = 10
@@ -56,6 +59,9 @@ func (t Timing) Timeout() time.Duration {
 // Period is the time between two renewals.
 func (t Timing) Period() time.Duration { return min(t.Timeout()/renewalsPerTimeout, t.Lease/3) }
 
+// SyncPeriod is the time between two syncs of a session without holds. It must exceed PingInterval.
+func (t Timing) SyncPeriod() time.Duration { return t.Timeout() * 3 / 10 }
+
 // PingInterval is the longest time between two pings of the leader, by the client's clock.
 func (t Timing) PingInterval() time.Duration { return t.Timeout()/4 + t.Allowance(t.Timeout()/4) }
 
@@ -76,7 +82,7 @@ func (t Timing) Usable(span time.Duration) time.Duration {
 	return (span - t.Allowance(span)).Truncate(time.Microsecond)
 }
 
-// Write is a committed write of a session, timed by the client's clock.
+// Write is a committed write or a sync of a session, timed by the client's clock.
 type Write struct{ Sent, Replied time.Time }
 
 // stall is a time in which the client's pings may not have reached the server.
@@ -85,13 +91,19 @@ type stall struct {
 	ended time.Time
 }
 
+// report says that the leader has heard of the session at or after a time. Only a write that commits confirms it.
+type report struct {
+	heard time.Time // when a was sent
+	known time.Time // when b was answered; c must not be sent earlier
+}
+
 // Evidence is what a client knows about one session.
 type Evidence struct {
 	Last Write // the write that was sent last
 
 	stalls     []stall
-	previous   Write     // the write b for the next write c
 	unreported []Write   // those that the leader may not have counted as activity yet
+	reports    [2]report // the latest, and the one before it for a write that was already under way
 	reported   time.Time // the leader has heard of the session at or after this time
 }
 
@@ -100,17 +112,56 @@ func (t Timing) AddWrite(e *Evidence, w Write) {
 	if !w.Sent.Before(e.Last.Sent) {
 		e.Last = w
 	}
-	if w.Sent.Before(e.previous.Replied) {
-		return
+	for _, r := range e.reports {
+		if !w.Sent.Before(r.known) && r.heard.After(e.reported) {
+			e.reported = r.heard
+		}
 	}
-	for len(e.unreported) > 0 && e.previous.Sent.Sub(e.unreported[0].Replied) >= t.PingInterval() {
-		e.reported, e.unreported = e.unreported[0].Sent, e.unreported[1:]
+	t.AddSync(e, w)
+}
+
+// AddSync records a request through the leader whose reply has just arrived. It moves no deadline by itself.
+func (t Timing) AddSync(e *Evidence, w Write) {
+	var heard time.Time
+	for len(e.unreported) > 0 && w.Sent.Sub(e.unreported[0].Replied) >= t.PingInterval() {
+		heard, e.unreported = e.unreported[0].Sent, e.unreported[1:]
 	}
-	e.previous = w
-	// Any write can serve as a, so a busy session keeps only a few.
+	e.addReport(report{heard, w.Replied})
+	// Any request can serve as a, so a busy session keeps only a few.
 	if n := len(e.unreported); n == 0 || w.Sent.Sub(e.unreported[n-1].Sent) >= t.Period()/4 {
 		e.unreported = append(e.unreported, w)
 	}
+}
+
+// AddHandshake records that each write sent after a time follows a handshake that was also sent after it.
+func (e *Evidence) AddHandshake(after time.Time) {
+	e.addReport(report{after, after})
+	e.unreported = slices.DeleteFunc(e.unreported, func(w Write) bool { return w.Sent.Before(after) })
+}
+
+func (e *Evidence) addReport(r report) {
+	if r.heard.After(e.reports[0].heard) {
+		e.reports = [2]report{r, e.reports[0]}
+	}
+}
+
+// Renewable reports whether renewals can move the second bound before it passes. The oldest unreported request must
+// become a in time: b is the first renewal T/4 after it, and c the next one. That fails after a long gap.
+func (t Timing) Renewable(e *Evidence) bool {
+	if len(e.unreported) == 0 {
+		return true
+	}
+	a, latency, timeout := e.unreported[0], e.Last.Replied.Sub(e.Last.Sent), t.Timeout()
+	moved := a.Replied.Add(t.PingInterval() + 2*max(t.Period(), latency) + latency)
+	return moved.Sub(e.reports[0].heard) < timeout-t.Allowance(timeout)
+}
+
+// UntilReported is how long a write must wait to improve the second bound, as either b or c.
+func (t Timing) UntilReported(e *Evidence, now time.Time) time.Duration {
+	if len(e.unreported) == 0 || e.reports[0].heard.After(e.reported) {
+		return 0
+	}
+	return e.unreported[0].Replied.Add(t.PingInterval()).Sub(now)
 }
 
 // AddStall records a stall that has just ended. It drops those that it covers, and those that are too old to matter.
@@ -126,6 +177,9 @@ func (t Timing) AddStall(e *Evidence, began, ended time.Time) {
 
 // Deadline is the time until which the session cannot expire. It is long past if there is no evidence.
 func (t Timing) Deadline(e *Evidence) time.Time { return t.DeadlineWith(e, t.Timeout()/3) }
+
+// ReportedDeadline is Deadline without the first bound.
+func (t Timing) ReportedDeadline(e *Evidence) time.Time { return t.DeadlineWith(e, 0) }
 
 // DeadlineWith is Deadline for the given span of the first bound.
 func (t Timing) DeadlineWith(e *Evidence, span time.Duration) time.Time {
@@ -148,14 +202,4 @@ func (t Timing) spanAfter(s stall, sent time.Time) time.Duration {
 		return timeout
 	}
 	return timeout - t.Allowance(timeout) - sent.Sub(s.heard)
-}
-
-// UntilUnstalled is how long a write must wait, so that no stall shortens its first bound.
-func (t Timing) UntilUnstalled(e *Evidence, now time.Time) (wait time.Duration) {
-	for _, s := range e.stalls {
-		if t.spanAfter(s, now) < t.Timeout()/3 {
-			wait = max(wait, s.ended.Sub(now)+t.PingInterval())
-		}
-	}
-	return wait
 }
