@@ -221,6 +221,8 @@ func (w *World) HealLinks() {
 
 // conn is a connection; each end is one side of it.
 type conn struct {
+	unanswered bool // the server has not replied since the client's latest request
+
 	id             uint64
 	host           string // the name that was dialed, if any
 	client, server end
@@ -331,6 +333,7 @@ func (w *World) identify(m *Message) {
 	if messageClass(m.kind) == messageData {
 		m.from.sent++
 		m.Number = m.from.sent
+		c.unanswered = !m.Reply || c.unanswered && m.Unasked
 	}
 	c.followHandshake(m)
 	w.tell(FateWritten, m)

@@ -281,6 +281,7 @@ type Process struct {
 	running     []*goroutine // guarded by World.mutex
 	launched    uint64       // goroutines so far; guarded by World.mutex
 	active      []*timer     // guarded by World.mutex
+	routines    []int64      // spans of timers, see NoteCall; nil before that
 	idle        []*timer     // of Sleep, for the next one; guarded by World.mutex
 	random      *Stream      // see machineRandom; guarded by World.mutex
 	shared      *Stream      // see sharedRandom; guarded by World.mutex

@@ -22,7 +22,10 @@ func (c *client) invoke(e history.Event, also func()) {
 // begin makes the context of the call that was just invoked. end is told whether the call has acquired the lock.
 func (c *client) begin(what faults.Call) (ctx context.Context, end func(held bool)) {
 	call := c.calls.Begin(what, c.depth > 0)
-	c.do(func() { call.Index = c.invoked })
+	c.do(func() {
+		call.Index = c.invoked
+		c.process.NoteCall()
+	})
 	parent, done := c.callerContext(what), c.process.Work(call)
 	over := func(bool) {
 		call.Return()

@@ -12,11 +12,14 @@ import (
 
 // A call that is still open after the workload may only be slow. It can be a defect only after openCallPatience, or
 // twice the length of the run, which is enough for a backoff that doubles. The wait goes on for as long as its events
-// last, and idle time takes none.
+// last, and idle time takes none. If only the routines of its process use those up, openCallSilence is enough.
 const (
 	openCallPatience = 10 * time.Minute
+	openCallSilence  = time.Minute
 	openCallHorizon  = 100 * 24 * time.Hour
 	openCallEvents   = 20_000
+	// routineEvents are enough for a round of each routine, so that they include a moment between two rounds.
+	routineEvents = 200
 )
 
 // openCall is a call that had not returned at the end of the workload.
@@ -24,12 +27,14 @@ type openCall struct {
 	*requests.Call
 
 	by *client
-	// lastTimer is when the last timer fires that its process had once the call was overdue.
+	// lastTimer is when the last timer fires that its process had, beside its routines, once the call was overdue.
 	lastTimer time.Duration
+	// silences counts the searches that have found a moment at which nothing worked for it.
+	silences int
 }
 
 // awaitOpenCalls lets the world go on. Open calls are overdue if all of them outlast the patience or the events.
-// It sets history.Event.Endless for those whose wait was simulated whole, and which nothing else explains.
+// It sets history.Event.Endless for those that nothing explains.
 func (r *run) awaitOpenCalls() {
 	open := r.openCalls()
 	for _, call := range open {
@@ -43,42 +48,66 @@ func (r *run) awaitOpenCalls() {
 	account, lastEvent := r.account, r.runaway.allSteps+openCallEvents
 	defer func() { r.account = account }()
 	broken := func() bool { return r.over() || r.world.Failed() != nil }
-	isSpent := func() bool { return r.runaway.allSteps > lastEvent }
 	progressed := func() bool {
 		return broken() || slices.ContainsFunc(open, func(call openCall) bool { return !call.IsUnderWay() })
 	}
 	r.seal()
 	start := r.world.Now()
 	patience := max(openCallPatience, 2*start)
-	r.world.RunUntil(start+patience, func() bool { return progressed() || isSpent() })
+	// A call that is silent at two distant moments has not merely been between two of its own timers.
+	searches := []int{lastEvent - openCallEvents/2, lastEvent}
+	for _, event := range searches {
+		r.world.RunUntil(start+patience, func() bool { return progressed() || r.runaway.allSteps > event })
+		r.seekSilence(open, start+patience, progressed)
+	}
 	if progressed() {
 		return
 	}
 	waited := r.world.Now() - start
-	var overdue []openCall
+	var suspects []openCall
 	for _, call := range open {
-		if r.policy.mustReturn(call) && !r.isHindered(call.by) {
+		if !r.policy.mustReturn(call) || r.isHindered(call.by) {
+			continue
+		}
+		r.recording.overdue = append(r.recording.overdue, warning.OverdueCall{Call: call.Index, Waited: waited})
+		if waited >= patience {
 			call.lastTimer = call.by.process.LastTimer(openCallHorizon)
-			overdue = append(overdue, call)
-			r.recording.overdue = append(r.recording.overdue, warning.OverdueCall{Call: call.Index, Waited: waited})
+			suspects = append(suspects, call)
+		} else if waited >= openCallSilence && call.silences == len(searches) {
+			suspects = append(suspects, call)
 		}
 	}
-	if waited < patience || len(overdue) == 0 {
-		return
-	}
 	r.world.RunUntil(r.world.Now()+openCallHorizon, func() bool {
-		return broken() || isSpent() || !slices.ContainsFunc(overdue, openCall.IsUnderWay)
+		return broken() || r.runaway.allSteps > lastEvent || !slices.ContainsFunc(suspects, openCall.IsUnderWay)
 	})
 	if broken() {
 		return
 	}
-	for _, call := range overdue {
+	for _, call := range suspects {
 		mayBeAsleep := call.lastTimer > r.world.Now()
 		if call.IsUnderWay() && !call.by.calls.Dead && !mayBeAsleep {
 			r.recorder.history.Events[call.Index-1].Endless = true
-			r.recorder.history.Header.Checks.OpenFor = patience
+			r.recorder.history.Header.Checks.OpenFor = waited
 		}
 	}
+}
+
+// seekSilence looks through the next events for a moment at which the process of a call has neither a request under way
+// nor a timer beside its routines.
+func (r *run) seekSilence(open []openCall, until time.Duration, stop func() bool) {
+	lastEvent, silent := r.runaway.allSteps+routineEvents, make([]bool, len(open))
+	r.world.RunUntil(until, func() bool {
+		if stop() || r.runaway.allSteps >= lastEvent || r.world.Now() >= until {
+			return true
+		}
+		for i, call := range open {
+			if !silent[i] && !call.by.node.AwaitsReply() && call.by.process.LastTimer(openCallHorizon) <= r.world.Now() {
+				silent[i] = true
+				open[i].silences++
+			}
+		}
+		return !slices.Contains(silent, false)
+	})
 }
 
 func (r *run) openCalls() (open []openCall) {

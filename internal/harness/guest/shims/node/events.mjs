@@ -12,7 +12,7 @@ import * as polling from './polling.mjs';
 import * as pristine from './pristine.mjs';
 import { traceCallers } from './stacks.mjs';
 import { accessed } from './store.mjs';
-import { earliest } from './timers.mjs';
+import { earliest, latest } from './timers.mjs';
 
 /** Node's own: its callback runs when no tick and no promise reaction is left. */
 const whenSettled = setImmediate;
@@ -37,6 +37,7 @@ function nextEvent() {
     case 'tick':
       return fireDueTimer();
     case 'call':
+      machine.routines ??= new Set([...machine.timers].map((timer) => timer.span));
       return calls.invoke(id, fields);
     case 'cancel':
       return machine.cancels.get(id)?.(fields[0]);
@@ -53,7 +54,7 @@ function nextEvent() {
     case 'accessed':
       return accessed(id, fields[0]);
     case 'timers':
-      return host.send(`latest ${Math.max(0, ...[...machine.timers].map((t) => t.at).filter((at) => at <= id))}`);
+      return host.send(`latest ${latest(id, fields.length > 0)}`);
     case 'census':
       return host.send(`alive ${machine.timers.size} timers`);
     case 'locate':

@@ -59,6 +59,8 @@ export class Machine {
   timers = new Set();
   /** @type {Set<import('./timers.mjs').Timer>} */
   immediates = new Set();
+  /** @type {Set<number> | undefined} The spans of the timers that were running at its first call. */
+  routines;
   /** @type {Map<number, import('./network.mjs').Socket>} */
   sockets = new Map();
   /** @type {Set<number>} The descriptors that it has opened asynchronously. */

@@ -4,7 +4,7 @@ import timers from 'node:timers';
 import promises from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { encode } from './host.mjs';
-import { machine, patch } from './machine.mjs';
+import { machine, patch, purpose } from './machine.mjs';
 import { stackOf } from './stacks.mjs';
 
 /** @typedef {(...args: any[]) => void} Callback */
@@ -20,6 +20,7 @@ export class Timer extends AsyncResource {
   /** An interval starts itself again, with none of the application on the stack. */
   #origin;
   at = 0;
+  isForCall = Boolean(purpose.getStore());
 
   /**
    * @param {Kind} kind
@@ -81,6 +82,17 @@ export function earliest() {
   let first;
   for (const timer of machine.timers) if (!first || timer.at < first.at) first = timer;
   return first;
+}
+
+/**
+ * When the last timer fires that is due by a limit, or 0.
+ * @param {number} limit
+ * @param {boolean} onlyNew leaves out the machine's routines, such as a heartbeat
+ */
+export function latest(limit, onlyNew) {
+  const isRoutine = (/** @type {Timer} */ timer) => !timer.isForCall && machine.routines?.has(timer.span);
+  const due = [...machine.timers].filter((timer) => timer.at <= limit && !(onlyNew && isRoutine(timer)));
+  return Math.max(0, ...due.map((timer) => timer.at));
 }
 
 /** @param {unknown} timer a Timer or its number */

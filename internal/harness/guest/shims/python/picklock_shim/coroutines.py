@@ -10,7 +10,7 @@ from concurrent.futures import Future
 from types import FrameType
 from typing import Any
 
-from . import census, host, patch, scheduler, stacks, threads
+from . import census, host, patch, routines, scheduler, stacks, threads
 from .call import Call
 
 _create_task = asyncio.BaseEventLoop.create_task
@@ -57,7 +57,11 @@ async def _noted_sleep(delay: float, result: Any = None) -> Any:
     stacks.note_sleep(sys._getframe(1), delay)
     if scheduler.machine.locates:
         stacks.report("from 0", "", stacks.site())
-    return await _sleep(delay, result)
+    routines.sleep_span.set(delay)
+    try:
+        return await _sleep(delay, result)
+    finally:
+        routines.sleep_span.set(None)
 
 
 def _report_blocked_loop(span: int) -> None:

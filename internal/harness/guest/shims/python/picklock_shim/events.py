@@ -17,6 +17,7 @@ from . import (
     modules,
     network,
     pristine,
+    routines,
     scheduler,
     stacks,
     store,
@@ -88,6 +89,7 @@ def _next_event() -> None:
         case "tick":
             machine.ticked = machine.monotonic
         case "call":
+            routines.note_call()
             handle, method, wait, *request = fields
             call = open_calls.of(machine)[number] = Call(number, method, int(wait))
             calls.handle(handle).pending.append((call, request))
@@ -106,6 +108,8 @@ def _next_event() -> None:
         case "sources":
             declarations.send_sources()
             imports.send_unmatched()
+        case "timers" if fields:
+            host.send(f"latest {routines.latest_new_timer(number)}")
         case "timers":
             host.send(f"latest {max((t.wake_at for t in machine.tasks if t.wake_at <= number), default=0)}")
         case "census":

@@ -61,6 +61,7 @@ class Machine:
         self.import_locks: dict[str, Any] = {}
         self.loading = False
         self.loop: asyncio.AbstractEventLoop | None = None
+        self.routines: set[float] | None = None  # see the module of that name
         self.uuid_timestamp: int | None = None
         self.task_numbers, self.executor_numbers = itertools.count(1), itertools.count()
         self.lists: dict[tuple[object, str], list[object]] = {}  # attributes of objects that all machines share
@@ -99,8 +100,10 @@ class Task:
         self.id, self.purpose = machine.next_id(), purpose.get()
         self.ready: Callable[[], object] = lambda: True
         self.wake_at = NEVER
+        self.timeout: float | None = None  # of its latest wait
+        self.waits_for = 0  # the purpose of that wait
         self.done = self.preemptible = False
-        self.kills = self.empty_waits = 0
+        self.kills = self.empty_waits = self.polls = 0
         self.readings, self.polled = 0, 0.0  # of the clock since its last wait, and the seconds that those have taken
         self.carrier = _idle_carriers.pop() if _idle_carriers else _Carrier()
         machine.tasks.append(self)
@@ -185,7 +188,7 @@ def block(ready: Callable[[], object], timeout: float | None = None) -> bool:
     task = running
     if task is None or task.carrier.ident != get_ident():  # a finalizer between two runs
         raise Killed
-    task.readings, task.polled = 0, 0.0
+    task.readings, task.polled, task.polls = 0, 0.0, 0
     if not machine.ended:
         if timeout is not None and timeout <= 0:
             task.empty_waits += 1
@@ -195,6 +198,7 @@ def block(ready: Callable[[], object], timeout: float | None = None) -> bool:
         else:
             task.empty_waits = 0
         task.ready, task.wake_at = ready, NEVER
+        task.timeout, task.waits_for = timeout, purpose.get()
         if timeout is not None and timeout < _MAX_TIMEOUT:
             task.wake_at = machine.monotonic + math.ceil(timeout * 1e6)
         if machine.traced or machine.locates:

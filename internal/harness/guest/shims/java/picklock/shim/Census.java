@@ -3,6 +3,7 @@ package picklock.shim;
 import static picklock.shim.Hook.Place.ENTRY;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.TimerTask;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -36,14 +37,23 @@ public final class Census {
         return task.thread.getClass().getName().equals(NETTY_THREAD) ? NETTY_THREAD : task;
     }
 
+    /** The pending tasks of the scheduled executor or the timer whose thread this is. */
+    static List<Object> scheduledOn(Task task) {
+        return scheduled(owner(task));
+    }
+
     private static long timers(Object owner) {
+        return scheduled(owner).size();
+    }
+
+    private static List<Object> scheduled(Object owner) {
         Object[] queued = {};
         if (owner instanceof ScheduledThreadPoolExecutor pool) {
             queued = (Object[]) queueOf(pool.getQueue());
         } else if (owner instanceof Task task && task.thread.getClass().getName().equals("java.util.TimerThread")) {
             queued = (Object[]) queueOf(queueOf(task.thread));
         }
-        return Arrays.stream(queued).filter(Census::isPending).count();
+        return Arrays.stream(queued).filter(Census::isPending).toList();
     }
 
     private static Object queueOf(Object holder) {

@@ -62,13 +62,18 @@ public final class Main {
             case "newjob", "newleader" -> node.callers.put(Long.toString(id), new JobCaller(id, fields));
             case "worked" -> node.worked.put(id, fields[0]);
             case "accessed" -> node.accessed.put(id, fields.length == 0 ? "" : Host.decode(fields[0]));
-            case "call" -> Caller.named(node, fields[0]).submit(id, fields);
+            case "call" -> {
+                if (node.routines == null) {
+                    node.routines = new Routines(node);
+                }
+                Caller.named(node, fields[0]).submit(id, fields);
+            }
             case "cancel" -> {
                 if (fields[0].equals("now")) { // every call knows its deadline
                     node.callers.values().forEach(caller -> caller.cancel(id));
                 }
             }
-            case "timers" -> Host.send("latest " + node.latestTimer(id));
+            case "timers" -> Host.send("latest " + node.latestTimer(id, fields.length > 0));
             case "census" -> Census.send(node);
             case "describe" -> Scheduler.spawn("main", () -> Declarations.describe(mainClass));
             case "end" -> node.ended = true;

@@ -36,6 +36,7 @@ final class Node {
     long printed; // bytes, in this step
     ScheduledExecutorService delayer;
     MBeanServer beans;
+    Routines routines; // null before its first call
     long monotonic;
     long wall;
     long ticked;
@@ -72,11 +73,12 @@ final class Node {
         timeServer = fields[7];
     }
 
-    /** Its latest timer that is due by a limit; zero if there is none. */
-    long latestTimer(long limit) {
+    /** Its latest timer that is due by a limit, if onlyNew apart from its routines; zero if there is none. */
+    long latestTimer(long limit, boolean onlyNew) {
         LongStream inWheels = wheels.values().stream().flatMap(w -> w.deadlines.stream()).mapToLong(at -> at / 1000);
-        return LongStream.concat(tasks.stream().mapToLong(t -> t.wakeAt), inWheels).filter(at -> at <= limit).max()
-                .orElse(0);
+        LongStream ofTasks = tasks.stream().filter(t -> !onlyNew || routines == null || !routines.include(t))
+                .mapToLong(t -> t.wakeAt);
+        return LongStream.concat(ofTasks, inWheels).filter(at -> at <= limit).max().orElse(0);
     }
 
     void send(String action) {

@@ -115,6 +115,7 @@ public final class Scheduler {
     static boolean block(BooleanSupplier ready, long nanos, boolean interruptible) {
         checkAlive();
         if (nanos > 0 && !ready.getAsBoolean()) {
+            running.timeout = nanos;
             suspend(ready, nanos > MAX_TIMEOUT ? NEVER : node.monotonic + (nanos + 999) / 1000, interruptible);
         }
         return ready.getAsBoolean();

@@ -23,6 +23,9 @@ final class Task {
     long wakeAt = Scheduler.NEVER;
     boolean interruptible;
 
+    /** That of its latest wait, in nanoseconds. */
+    long timeout;
+
     /** The interrupt flag while it is blocked. The real one would keep its thread from parking. */
     boolean interrupted;
 
