@@ -11,6 +11,8 @@ from typing import Any
 
 from . import patch, scheduler, stacks
 
+_MOST_POLLS = 1_000_000
+
 
 class Lock:
     def __init__(self) -> None:
@@ -34,6 +36,17 @@ class Lock:
     __enter__ = acquire
     __exit__ = release
     _at_fork_reinit = __init__
+
+
+def _is_set(event: threading.Event) -> bool:
+    """No other thread can set the event while this one polls it, so the loop would never end."""
+    if vars(event)["_flag"]:
+        return True
+    if task := scheduler.running:
+        task.polls += 1
+        if task.polls > _MOST_POLLS:
+            stacks.stop("abort 0 spin-loop", "a loop has polled an Event a million times without waiting")
+    return False
 
 
 def _task(thread: threading.Thread) -> scheduler.Task | None:
@@ -94,6 +107,7 @@ def spawn(function: Callable[..., object], args: tuple[Any, ...] = (), kwargs: A
 
 
 def install() -> None:
+    patch(threading.Event, is_set=_is_set)
     patch(threading.Thread, start=_start, join=_join, is_alive=_is_alive)
     patch(
         threading,
