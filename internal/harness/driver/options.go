@@ -23,8 +23,8 @@ import (
 func (tr *trial) readOptions() (o gate.Options, err error) {
 	o = gate.Options{
 		Locks: []campaign.Description{tr.lock}, Rule: gate.NoDefect, Program: ".", RetryFailures: seedFlag.String() == "",
-		// A seed that ran in two ways broke no guarantee in either, and a real process takes its goroutines with it.
-		Tolerate:   []campaign.Kind{campaign.KindUnstable, campaign.KindLeak},
+		// A seed that ran in two ways broke no guarantee in either.
+		Tolerate:   []campaign.Kind{campaign.KindUnstable},
 		FewerSeeds: testing.Short(), SaveMinor: tr.results.wanted(),
 		Out: outFolder(), FirstSeen: outFolder(), Store: store{}, Rerun: tr.rerun, Console: tr,
 	}
