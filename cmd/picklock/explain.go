@@ -22,7 +22,8 @@ import (
 )
 
 func newExplain() *cobra.Command {
-	return &cobra.Command{
+	var only explainFilter
+	cmd := &cobra.Command{
 		Use:   "explain [NAME...]",
 		Short: "Say why a defect happens and how to fix it",
 		Long: `Explain prints the reason for a defect or a warning, and the variants of its
@@ -35,11 +36,20 @@ scenario or a condition. "picklock explain terms" lists the terms.`,
 		Example: `  picklock explain overlap/deleted/release
   picklock explain no-ttl hung-call
   picklock explain excused`,
-		RunE: explain,
+		RunE: func(cmd *cobra.Command, args []string) error { return explain(cmd, args, only) },
 	}
+	cmd.Flags().StringVar(&only.server, "server", "", "show only the code for this `server`: redis or zookeeper")
+	cmd.Flags().StringVar(&only.variant, "variant", "", "show only this `variant` of the fix, as a failure prints it")
+	return cmd
 }
 
-func explain(cmd *cobra.Command, args []string) error {
+// explainFilter narrows an explanation to one failure. Empty fields leave nothing out.
+type explainFilter struct{ server, variant string }
+
+func explain(cmd *cobra.Command, args []string, only explainFilter) error {
+	if !slices.Contains([]string{"", scenarios.RedisMachine, scenarios.ZooKeeperMachine}, only.server) {
+		return cli.Usage("--server %q: want redis or zookeeper", only.server)
+	}
 	all := slices.Sorted(slices.Values(cause.Names()))
 	for _, warning := range scenarios.Warnings() {
 		all = append(all, string(warning))
@@ -55,8 +65,11 @@ func explain(cmd *cobra.Command, args []string) error {
 	for _, word := range args {
 		var page strings.Builder
 		name, err := completeName(word, all)
+		if err == nil && only.variant != "" && repair.Select(name, only.variant) == nil {
+			return cli.Usage("--variant %q: %s has no such fix; copy it from the failure, or leave it out", only.variant, name)
+		}
 		if err == nil {
-			writeExplanation(&page, name)
+			writeExplanation(&page, name, only)
 		}
 		writeMeanings(&page, word, meanings(glossary, word))
 		isEnding := slices.ContainsFunc(all, endsIn(word))
@@ -135,7 +148,7 @@ func completeName(word string, all []string) (string, error) {
 	return "", cli.Usage("%q ends several names: choose one of %s", word, strings.Join(ending, ", "))
 }
 
-func writeExplanation(out io.Writer, name string) {
+func writeExplanation(out io.Writer, name string, only explainFilter) {
 	fmt.Fprintf(out, "%s\n\n", visible.Line(name))
 	for _, kind := range cause.Table() {
 		if _, rest, _ := strings.Cut(kind.Name, "/"); name == kind.Name || name == kind.Also+"/"+rest {
@@ -143,18 +156,26 @@ func writeExplanation(out io.Writer, name string) {
 		}
 	}
 	table.Wrap(out, "Why:  ", "      ", repair.Of(name).Why)
-	writeVariants(out, repair.Variants(name))
-	writeExcerpts(out, name)
-	if example := fixes.Example(name); example != "" {
+	if only.variant == "" {
+		writeVariants(out, repair.Variants(name))
+	} else {
+		var texts []string
+		for _, v := range repair.Select(name, only.variant) {
+			texts = append(texts, v.Text)
+		}
+		table.Wrap(out, "Fix:  ", "      ", strings.Join(texts, " "))
+	}
+	writeExcerpts(out, name, only.server)
+	if example := fixes.Example(name); example != "" && only.server != scenarios.ZooKeeperMachine {
 		fmt.Fprintf(out, "\nAn example in Python, in which m.work stands for the work and m.store for a database:\n\n%s",
 			example)
 	}
 }
 
-func writeExcerpts(out io.Writer, name string) {
+func writeExcerpts(out io.Writer, name, only string) {
 	for _, server := range []string{"Redis", "ZooKeeper"} {
 		file, code := repair.CodeFor(name, server == "ZooKeeper")
-		if code == "" {
+		if code == "" || only != "" && !strings.EqualFold(only, server) {
 			continue
 		}
 		fmt.Fprintf(out, "\nA tested lock on %s avoids it like this (%s):\n\n", server, file)

@@ -19,7 +19,8 @@ func (d *Defect) assess(outcome *runner.Outcome, v checker.Violation) (race *cau
 		explained := data.Explain(v)
 		facts = explained.Clauses
 		d.Clues = repair.CluesOf(data, v, facts)
-		d.Fix = repair.Observed(data.Facts(cause.Violated{Property: d.Property, Violation: v}, explained)).Fix(d.Name)
+		program := repair.Observed(data.Facts(cause.Violated{Property: d.Property, Violation: v}, explained))
+		d.Fix, d.FixID = program.Fix(d.Name), program.Selector(d.Name)
 	}
 	counts := func(p checker.Property) bool { return slices.Contains(d.Properties, p) }
 	d.Severity = severity.Of(tl.History, v, facts, cause.Candidates(outcome.Verdicts, counts, cause.MostCandidates))
@@ -34,7 +35,7 @@ func (d Defect) ShownBy(smaller *runner.Outcome, choice runner.Choice) Defect {
 	race := own.assess(smaller, choice.Violation)
 	d.Severity = d.Severity.Eased(own.Severity)
 	if race != nil {
-		d.Fix = own.Fix
+		d.Fix, d.FixID = own.Fix, own.FixID
 		if d.Property != checker.LockCode {
 			d.Source = race.Stall.Line
 		}
@@ -48,10 +49,10 @@ func (d Defect) DescribedBy(run *runner.Outcome, choice runner.Choice) (_ Defect
 	own := d
 	race := own.assess(run, choice.Violation)
 	if choice.Defect.Name == d.Name {
-		d.About, d.Source, d.Fix = choice.Defect.About, choice.Defect.Site(), own.Fix
+		d.About, d.Source, d.Fix, d.FixID = choice.Defect.About, choice.Defect.Site(), own.Fix, own.FixID
 	}
 	if race != nil && d.Property != checker.LockCode {
-		d.Source, d.Fix = race.Stall.Line, own.Fix
+		d.Source, d.Fix, d.FixID = race.Stall.Line, own.Fix, own.FixID
 	}
 	d.Severity, keepsLevel = d.Severity.Restated(own.Severity)
 	return d, keepsLevel

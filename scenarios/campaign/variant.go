@@ -27,6 +27,7 @@ type Variant struct {
 	Severity severity.Severity `json:"severity,omitzero"`
 	Clues    repair.Clues      `json:"clues,omitzero"`
 	Fix      string            `json:"fix,omitempty"`
+	FixID    string            `json:"fix_id,omitempty"`
 }
 
 // withVariant makes all seeds of a defect its only variant.
@@ -34,7 +35,7 @@ func (d Defect) withVariant() Defect {
 	d.Variants = []Variant{{
 		Signature: d.Signature, Source: d.Source, About: d.About, First: d.First, Hash: d.Hash, Property: d.Property,
 		Seeds: d.Seeds, Properties: d.Properties, Needs: d.Needs, Severity: d.Severity, Clues: d.Clues,
-		Injected: d.Injected, Fix: d.Fix,
+		Injected: d.Injected, Fix: d.Fix, FixID: d.FixID,
 	}}
 	return d
 }
@@ -46,6 +47,7 @@ func (d Defect) Split() (parts []Defect) {
 			Name: d.Name, Crash: d.Crash, Signature: v.Signature, Source: v.Source, About: v.About, First: v.First,
 			Hash: v.Hash, Property: v.Property, Seeds: v.Seeds, Properties: v.Properties, Needs: v.Needs,
 			Variants: []Variant{v}, Severity: v.Severity, Clues: v.Clues, Injected: v.Injected, Fix: v.Fix,
+			FixID: v.FixID,
 		})
 	}
 	return parts

@@ -41,6 +41,42 @@ func Variants(name string) (all []Variant) {
 	return append(all, Of(name).variants(name)...)
 }
 
+// Selector names the variants that a program gets for a defect, as [Select] takes them. It is "" if the name has no
+// other.
+func (p Program) Selector(name string) string {
+	var ids []string
+	for _, v := range p.Choose(name) {
+		ids = append(ids, strings.TrimPrefix(v.ID, Of(name).id()))
+	}
+	if len(Variants(name)) < 2 && p.repairOf(name) == Of(name) {
+		return ""
+	}
+	return strings.Join(ids, ",")
+}
+
+// Select finds the variants whose IDs a selector lists, with commas between them. Those of the name's own repair need
+// only the part after the colon. It returns nil if one does not exist.
+func Select(name, selector string) (chosen []Variant) {
+	all := threadRace.variants(name)
+	for i := range table {
+		all = append(all, table[i].variants(name)...)
+	}
+	for i := range flawRepairs {
+		all = append(all, flawRepairs[i].variants(name)...)
+	}
+	for id := range strings.SplitSeq(selector, ",") {
+		i := slices.IndexFunc(all, func(v Variant) bool { return v.ID == id || v.ID == Of(name).id()+id })
+		if i < 0 {
+			return nil
+		}
+		chosen = append(chosen, all[i])
+	}
+	return chosen
+}
+
+// id begins the IDs of the repair's variants.
+func (r *Repair) id() string { return strings.TrimPrefix(strings.Fields(r.names)[0], "*/") + ":" }
+
 // ThreadRace is the fix that any defect gets if a race between threads explains it.
 func ThreadRace() Variant { return threadRace.variants("")[0] }
 
@@ -71,6 +107,6 @@ func (r *Repair) variant(s step, p Program) Variant {
 	if s.extra {
 		keys = append([]string{"also"}, keys...)
 	}
-	id := strings.TrimPrefix(strings.Fields(r.names)[0], "*/") + ":" + cmp.Or(strings.Join(keys, "+"), "default")
+	id := r.id() + cmp.Or(strings.Join(keys, "+"), "default")
 	return Variant{ID: id, When: p.spell(strings.Join(words, " and ")), Text: p.spell(s.text), Extra: s.extra}
 }

@@ -52,7 +52,7 @@ func Defects(all []decide.Defect, rows []*campaign.Row, verbose bool) string {
 		}
 		table.Wrap(&text, "   fix: ", "        ", Fix(d))
 		if _, code := repair.CodeFor(d.Name, d.Row.Scenario.Server == scenarios.ZooKeeperMachine); code != "" {
-			fmt.Fprintf(&text, "   code: picklock explain %s\n", visible.Line(d.Name))
+			fmt.Fprintf(&text, "   code: %s\n", visible.Line(explainCommand(d)))
 		}
 		writeConsequences(&text, d, under(all, d), verbose)
 	}
@@ -151,8 +151,19 @@ func NextStep(all []decide.Defect) string {
 	if first.Source != "" {
 		place = " (" + first.Source + ")"
 	}
-	return visible.Line(fmt.Sprintf("next: fix defect 1%s and run again; for the reason, see: picklock explain %s", place,
-		first.Name))
+	return visible.Line("next: fix defect 1" + place + " and run again; for the reason, see: " + explainCommand(first))
+}
+
+// explainCommand leaves out the other variants of a defect's fix, and the code for the other server.
+func explainCommand(d decide.Defect) string {
+	command, server := "picklock explain "+d.Name, d.Row.Scenario.Server
+	if _, other := repair.CodeFor(d.Name, server != scenarios.ZooKeeperMachine); other != "" {
+		command += " --server " + server
+	}
+	if d.FixID != "" {
+		command += " --variant " + d.FixID
+	}
+	return command
 }
 
 // About is a defect's cause with its source line.
