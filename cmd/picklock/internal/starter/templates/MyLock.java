@@ -28,7 +28,10 @@ public class MyLock implements picklock.Lock {
     public boolean lock(long wait, Runnable lost) throws IOException, InterruptedException {
         token = UUID.randomUUID().toString();
         for (long end = System.nanoTime() + wait * 1_000_000; System.nanoTime() < end; Thread.sleep(50)) {
+            long sent = System.nanoTime() / 1_000_000;
             if ("+OK".equals(redis("SET", m.key(), token, "NX", "PX", String.valueOf(m.leaseMillis())))) {
+                // Tells the holder when to stop. A lock that renews moves this deadline, or runs lost.
+                m.until(sent + m.leaseMillis() * 98L / 100);
                 return true;
             }
         }

@@ -12,9 +12,12 @@ exports.lock = (m) => {
   const redis = new Redis({ ...m.server, socketTimeout: 2000 }).on('error', () => {});
   let token;
   return {
-    async lock({ signal }) {
-      token = randomUUID();
-      while (!(await redis.set(m.key, token, 'PX', m.lease, 'NX'))) await sleep(50, null, { signal });
+    async lock({ signal, until }) {
+      for (token = randomUUID(); ; await sleep(50, null, { signal })) {
+        const sent = performance.now();
+        // until tells the holder when to stop. A lock that renews moves this deadline, or calls lost.
+        if (await redis.set(m.key, token, 'PX', m.lease, 'NX')) return until(sent + m.lease * 0.98);
+      }
     },
     async unlock() {
       // To see a counterexample, use redis.del(m.key) here.

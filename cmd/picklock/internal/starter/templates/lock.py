@@ -18,7 +18,10 @@ class Lock:
     def lock(self, call):
         self.token = uuid.uuid4().hex
         while not call.cancelled:
+            sent = time.monotonic()
             if self.redis.set(self.m.key, self.token, nx=True, px=int(self.m.lease * 1000)):
+                # Tells the holder when to stop. A lock that renews moves this deadline, or calls call.lost().
+                call.until(sent + self.m.lease * 0.98)
                 return True
             time.sleep(0.05)
         return False
