@@ -18,6 +18,8 @@ func (w wording) ofActivity() string {
 		return text
 	case cause.NoSession:
 		return w.say("the session of %s expired at %s, and it had made no new one by %s", w.Member, w.From, w.To)
+	case cause.AskedAgain:
+		return w.say("the acquire did not succeed with that, and read %s again at %s", w.Value, w.Request.Time)
 	case cause.OldToken:
 		return w.say("%s still sent the token with which %s had written %s", w.Request, w.Value.By, w.Value)
 	case cause.WroteInVain:

@@ -10,7 +10,6 @@ import (
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
-	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 
 // wording puts a clause into words. It uses the clause's fields, and infers nothing.
@@ -190,6 +189,9 @@ func (w wording) ofLeftovers() string {
 	case cause.NoTTL:
 		if v.IsNode() {
 			return "the node is persistent"
+		}
+		if w.Other != nil {
+			return w.say("%s removed its TTL at %s", e, e.Time)
 		}
 		return "it had no TTL"
 	case cause.AmongEphemeral:
@@ -373,12 +375,12 @@ func (w wording) ofOthers() string {
 	case cause.FenceAbsent:
 		return w.say("%s returned token %d, which was in none of its replies", w.call(), event.Token)
 	case cause.Fault:
-		who, what := chronicle.FaultWords(event)
+		who, what := w.t.faultWords(event)
 		return w.say("fault at %s, %s: %s", event.Time, who, what)
 	case cause.Preempted:
 		return w.preempted()
 	case cause.NeedsClock:
-		who, what := chronicle.FaultWords(event)
+		who, what := w.t.faultWords(event)
 		return w.say("this does not happen without the clock faults (at %s, %s: %s)", event.Time, who, what)
 	}
 	return ""

@@ -263,8 +263,10 @@ func (d *dataLog) serverStep(e *ledger.Entry, s *ranked) {
 		if e.Arrived == 0 {
 			s.Text += ", which does not arrive"
 		}
-	case e.Kind == evidence.Expired && (e.Client != "" || s.Text == ""):
-		s.Text = strings.TrimSuffix("the session of "+cmp.Or(e.Client, "a client")+" expires: "+s.Text, ": ")
+	case e.Kind == evidence.Expired && s.Text == "": // a machine can have several
+		s.Text = "a session of " + cmp.Or(e.Client, "a client") + " that has no node expires"
+	case e.Kind == evidence.Expired && e.Client != "":
+		s.Text = "the session of " + e.Client + " expires: " + s.Text
 	}
 	s.Who, s.Machine = e.Server, e.Server
 }

@@ -244,7 +244,7 @@ func (t *teller) crashedByFault(i int) bool {
 func (t *teller) faultStep(i int, s *ranked) {
 	e := &t.c.Events[i]
 	fault := chronicle.ReadFault(e.Command)
-	s.Who, s.Text = chronicle.FaultWords(e)
+	s.Who, s.Text = t.faultWords(e)
 	if fault.Kind == faults.CancelCaller || fault.Kind == faults.CancelCall {
 		s.Text = cmp.Or(t.voice.Words.Cancel, s.Text)
 	}
@@ -316,4 +316,13 @@ func (t *teller) holdEnds() (steps []ranked) {
 		}
 	}
 	return steps
+}
+
+// faultWords does not take the name of a trigger for a fact: a fault for a renewal hits any request during a hold.
+func (t *teller) faultWords(e *history.Event) (who, what string) {
+	who, what = chronicle.FaultWords(e)
+	if !t.c.Header.Renews {
+		what = strings.ReplaceAll(what, "renewal request", "request during the hold")
+	}
+	return who, what
 }

@@ -31,6 +31,9 @@ type testCase struct {
 	isPreliminary bool
 	// isKeyExperiment marks a run that finds lock keys. It leaves a client that spins to the runs of the workload.
 	isKeyExperiment bool
+	// replacesFaulty marks a rerun without some faults. It keeps the probes that follow a fault, or it could pass for
+	// want of them.
+	replacesFaulty bool
 	// recordsRecovery says that the calls of the recovery check are recorded, because it has failed before.
 	recordsRecovery bool
 	// clockOffset is added to all wall clocks.

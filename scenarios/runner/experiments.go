@@ -78,7 +78,7 @@ func hasQueries(d *director) bool { return d.entry.Guarantees.Queries }
 func hasExtend(d *director) bool  { return d.entry.Guarantees.Extends }
 func hasPermits(d *director) bool { return d.permits() > 1 }
 func renews(d *director) bool     { return d.entry.Guarantees.Renewed }
-func hadFaults(d *director) bool  { return d.settling.injected > 0 }
+func hadFaults(d *director) bool  { return d.settling.injected > 0 || d.replacesFaulty }
 
 func handleTries(d *director) bool          { return d.survivors()[0].traits().TryLock }
 func refusesWithoutFaults(d *director) bool { return handleTries(d) && !hadFaults(d) && !hasPermits(d) }
@@ -113,6 +113,6 @@ func exposedHandles(d *director) []*client {
 	if !hadFaults(d) {
 		return oneHandle(d)
 	}
-	exposed := slices.DeleteFunc(d.survivors(), func(c *client) bool { return !d.exposed.has(c) })
+	exposed := slices.DeleteFunc(d.survivors(), func(c *client) bool { return !d.exposed.has(c) && !d.replacesFaulty })
 	return exposed[:min(len(exposed), mostContended)]
 }

@@ -64,6 +64,7 @@ func (c *driver) rerunWithoutStalls(o *Outcome) {
 		return
 	}
 	without := *c
+	without.replacesFaulty = true
 	without.setup.Plan = slices.DeleteFunc(slices.Clone(c.setup.Plan), func(f faults.Fault) bool {
 		return f.Kind == faults.Stall
 	})

@@ -48,7 +48,7 @@ const (
 	Gone           Fact = "gone"            // the key or node ceased to exist
 	Stayed         Fact = "stayed"          // Request wrote Value or its Member, and that existed until To; 0 = the end
 	Prolonged      Fact = "prolonged"       // Request is the last of Count that postponed the expiry from From to To
-	NoTTL          Fact = "no-ttl"          // Value has no TTL, or is a persistent node
+	NoTTL          Fact = "no-ttl"          // Value has no TTL, or is persistent; with Other, Request removed the TTL
 	AmongEphemeral Fact = "among-ephemeral" // Value is a persistent node, and ephemeral ones existed at To
 	Reappeared     Fact = "reappeared"      // no client created Value or its Member, whose original Other had deleted
 	Unbalanced     Fact = "unbalanced"      // from Request on up to To, its thread changed Value's size by Count

@@ -207,7 +207,7 @@ func (a *analysis) obstacle() []Clause {
 	switch ttl := a.on(TTLSet, v.TTLSet); {
 	case v.Value.Ephemeral:
 	case v.Value.Deadline == 0 && !timestamp.MatchString(v.Value.Data):
-		clauses = append(clauses, Clause{Fact: NoTTL, Request: writer, Value: v, Source: a.Source(writer)})
+		clauses = append(clauses, a.noTTL(v, writer))
 		return append(clauses, a.ended(crash)...)
 	case overTwoLeases(a.header, &ttl) && ttl.Request.IsRequest():
 		return slices.Concat(clauses, []Clause{ttl}, a.ended(crash))

@@ -36,10 +36,8 @@ func (a *analysis) leftover(v *ledger.Version, writer *ledger.Entry) []Clause {
 	switch ttl := a.on(TTLSet, set); {
 	case v.Value.Ephemeral:
 	case v.Value.Deadline == 0 && !timestamp.MatchString(v.Value.Data):
-		c := a.of(NoTTL, writer)
-		c.Value = v
 		ending := a.Ending(writer, a.at)
-		return slices.Concat(clauses, []Clause{c}, a.ended(ending), a.unhinderedRelease(ending))
+		return slices.Concat(clauses, []Clause{a.noTTL(v, writer)}, a.ended(ending), a.unhinderedRelease(ending))
 	case v.Value.Deadline == 0 || set.By.AbsoluteExpiry():
 		a.suspect(a.ClockFault(a.at, v.Store, set.By.Client), set.Writer)
 		fallthrough
@@ -53,6 +51,20 @@ func (a *analysis) leftover(v *ledger.Version, writer *ledger.Entry) []Clause {
 		}
 	}
 	return append(clauses, a.writerEnd(v, writer)...)
+}
+
+// noTTL blames the writer of a key without a TTL, or the later request that removed the one which it had.
+func (a *analysis) noTTL(v *ledger.Version, writer *ledger.Entry) Clause {
+	c := a.of(NoTTL, writer)
+	for w := v; w.Previous.Exists() && w.By.IsRequest() && w.By.Number > writer.Number; w = w.Previous {
+		if w.Previous.Value.Deadline != 0 {
+			c = a.of(NoTTL, w.By)
+			c.Other = writer
+			break
+		}
+	}
+	c.Value = v
+	return c
 }
 
 // unhinderedRelease says what a release had last heard, if it succeeded and no fault had been injected by then. A key

@@ -25,7 +25,7 @@ func (a *analysis) stuck() []Clause {
 	if clauses != nil { // behind a leftover, too, waiters come and go
 		return a.withRefusals(clauses)
 	}
-	return a.first(a.livelock, a.freeLock)
+	return a.first(a.livelock, a.unnoticedTakeover, a.freeLock)
 }
 
 // waiters are the processes that are in an acquire in the middle of the violation.

@@ -68,6 +68,27 @@ func (d *Data) won(v *ledger.Version) bool {
 	})
 }
 
+// AskedAgain says that Other had replaced a value by Value and got its reply, and that its call still sent Request.
+const AskedAgain Fact = "asked-again"
+
+// unnoticedTakeover finds a waiter that has replaced the lock's value by its own, and then waits for that.
+func (a *analysis) unnoticedTakeover() []Clause {
+	for _, v := range a.LockKeys(a.current()) {
+		w := v.Writer
+		if !w.IsRequest() || w.Op == none || !a.waits(w) || w.Arrived == 0 || !v.Overwrote() || !v.Previous.Exists() {
+			continue
+		}
+		for _, e := range a.Requests(w.Op) {
+			if e.Sent >= w.Arrived && e.OnlyReads() && e.Mentions(v.Key) {
+				again := a.of(AskedAgain, e)
+				again.Value, again.Other = v, w
+				return []Clause{a.on(Wrote, v), again}
+			}
+		}
+	}
+	return nil
+}
+
 // replacedByRival cites the rival's own write to the holder's key, if a third client had changed that key first.
 func (a *analysis) replacedByRival(b ledger.Breach) []Clause {
 	if b.Rival == nil || a.From(b.Change.By, b.Rival.Process) {

@@ -7,6 +7,8 @@ var acquireRepairs = []Repair{
 	{
 		"overlap/overwritten/acquire overlap/overwritten/getset stuck/leaked/clobbered leader/changed/taken",
 		[]step{
+			given(wonInVain, "The cited write takes the lock over, and the acquire reports a refusal. Test the expiry and "+
+				"take over in one script, and return success if that has written."),
 			on(setOnlyTTL, "Set the TTL only if the lock was taken, in the same request: SET key token NX PX ttl."),
 			given(readOtherValue, "The acquire has read the holder's value, and replaces it all the same. If it took that "+
 				"for expired, check the time that an attempt stores and how it is compared. Or let the server end the lock."),

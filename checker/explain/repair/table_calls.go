@@ -5,8 +5,8 @@ var callRepairs = []Repair{
 	{
 		"errors/handle/*",
 		append([]step{
-			given(neverSent, "No call of this handle has sent a request. Do not keep the result of a setup or a "+
-				"connection that has failed: try it again in the next call."),
+			given(neverSent, "No call of this handle has sent a request. If the client library rejects an argument, "+
+				"such as a path, correct that. If a setup or a connection has failed, try it again in the next call."),
 		}, byActivity(reconnectOrReset,
 			otherwise("Reset the handle's state on every path out of a hold or an acquire."),
 			also(onZooKeeper, "Allow for a node that has ended with its session."),
@@ -33,8 +33,8 @@ var callRepairs = []Repair{
 		byActivity(reconnectOrReset,
 			given(existingParent, "The acquire fails because a parent node exists. Treat that reply as success when you "+
 				"create the path."),
-			on(sentNothing, "The acquire fails without a request. Do not let the handle's own state, or an earlier "+
-				"result, refuse a free lock."),
+			on(sentNothing, "The acquire fails without a request. Correct what its error names: an argument that the "+
+				"client library rejects, such as a path, or state of the handle that refuses a free lock."),
 			on(errorReply, "Correct the request that gets the error, or handle that error and try again."),
 			on(onRedis|keptConnection, dropTheConnection),
 			on(requestFailed, "The request fails or gets no reply. Connect again after a failure, and repeat the request."),

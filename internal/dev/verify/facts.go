@@ -75,7 +75,16 @@ var checks = map[cause.Fact]func(claim) bool{
 	},
 	cause.Gone:   func(c claim) bool { return c.request == c.by && c.made.After == nil },
 	cause.Stayed: claim.stayed,
-	cause.NoTTL:  func(c claim) bool { return c.made.After.Deadline == 0 && !c.made.After.Ephemeral },
+	cause.NoTTL: func(c claim) bool {
+		return c.made.After.Deadline == 0 && !c.made.After.Ephemeral &&
+			(c.other == nil || change(c.request, c.key).Before.Deadline != 0)
+	},
+	cause.AskedAgain: func(c claim) bool {
+		call, _ := c.call(c.request)
+		writer, _ := c.call(c.other)
+		return call == writer && c.other.Arrived != 0 && c.other.Arrived <= c.request.Sent &&
+			slices.Contains(words(c.request), c.key)
+	},
 	cause.AmongEphemeral: func(c claim) bool {
 		return !c.made.After.Ephemeral && c.any(func(e *evidence.Entry) bool {
 			return slices.ContainsFunc(e.Changes, func(x evidence.Change) bool {

@@ -26,14 +26,14 @@ type redisServer struct {
 	due    map[expiry]time.Duration
 	looked time.Duration
 	hashes map[string]redis.Key // those with fields that expire, as of that look
-	// changedBy has the client that has last written each key.
-	changedBy map[string]string
+	// changedBy has the last writer of each key.
+	changedBy map[string]writer
 }
 
 // Redis observes the machine that is about to be made with these options.
 func (o *Observer) Redis(options *redis.Options, machine func() *redis.Machine) {
 	s := &redisServer{Observer: o, name: options.Name, machine: machine, due: map[expiry]time.Duration{}}
-	o.servers[s.name], s.changedBy = s, map[string]string{}
+	o.servers[s.name], s.changedBy = s, map[string]writer{}
 	onCommand, onRestart := options.OnCommand, options.OnRestart
 	options.OnCommand = func(e redis.Executed) {
 		if s.nested == nil {
@@ -91,7 +91,7 @@ func (s *redisServer) command(x redis.Executed) {
 		}
 	default:
 		e := s.executed(c, command, s.began)
-		e.Nested, e.Changes = s.nested, s.withEqualWrites(c.client, command, changes)
+		e.Nested, e.Changes = s.nested, s.withEqualWrites(writer{c.client, e.Call}, command, changes)
 		if slices.Contains(subscribing, strings.ToUpper(x.Args[0])) && e.Error == "" {
 			e.Topics = e.Args[1:]
 		}
@@ -100,21 +100,31 @@ func (s *redisServer) command(x redis.Executed) {
 	s.nested = nil
 }
 
-// withEqualWrites adds a write to another client's key that has left it as it was, with the same value and expiry.
-func (s *redisServer) withEqualWrites(client string, own evidence.Command, all []evidence.Change) []evidence.Change {
+// writer is a machine and its call, which is 0 if it is not known.
+type writer struct {
+	machine string
+	call    int64
+}
+
+func (w writer) isOtherThan(x writer) bool {
+	return w.machine != x.machine || w.call != 0 && x.call != 0 && w.call != x.call
+}
+
+// withEqualWrites adds a write to another writer's key that has left it as it was, with the same value and expiry.
+func (s *redisServer) withEqualWrites(sender writer, own evidence.Command, all []evidence.Change) []evidence.Change {
 	for _, c := range append(slices.Clip(s.nested), own) {
 		if success, leases := leasing[strings.ToUpper(c.Args[0])]; len(all) > 0 || !leases || c.Reply != success {
 			continue
 		}
 		key := c.Args[1]
 		before, by := s.stores[s.name][key], s.changedBy[key]
-		if before != nil && by != "" && by != client {
+		if before != nil && by.machine != "" && by.isOtherThan(sender) {
 			s.stores[s.name][key] = new(*before)
 			all = append(all, evidence.Change{Store: s.name, Key: key, Before: before, After: s.stores[s.name][key]})
 		}
 	}
 	for _, c := range all {
-		s.changedBy[c.Key] = client
+		s.changedBy[c.Key] = sender
 	}
 	return all
 }
