@@ -54,6 +54,8 @@ type claim struct {
 	exempted, continued bool
 	// doubted is from when a fault can have cost the hold its lease; 0 = never.
 	doubted time.Duration
+	// overdue is set if it has outlasted its excuse.
+	overdue *Overdue
 }
 
 func (c *claim) empty() bool { return !c.start.before(c.end) }

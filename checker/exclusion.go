@@ -143,6 +143,7 @@ func (tl *Timeline) describeConflict(log *lockLog, c *claim, rivals []*claim, f 
 // excess describes more holders than permits.
 func (tl *Timeline) excess(log *lockLog, holders []*claim, end instant, f *findings) {
 	v := Violation{Kind: KindOverlap, Key: log.key, From: holders[len(holders)-1].start.time, To: end.time}
+	v.Overdue = overdueAmong(v.From, holders...)
 	positions, clients := []int{end.position}, []int(nil)
 	for _, c := range holders {
 		positions, clients = append(positions, tl.operations[c.acquire].ret), append(clients, c.client)
@@ -173,7 +174,7 @@ func (tl *Timeline) overlap(log *lockLog, x, y *claim, f *findings) {
 	} else if positions[1] < positions[0] { // y overstayed an exemption
 		x, y = y, x
 	}
-	v.Cause = tl.causeOfOverlap(log, x, y)
+	v.Cause, v.Overdue = tl.causeOfOverlap(log, x, y), overdueAmong(v.From, x, y)
 	clients := []int{x.client, y.client}
 	if !y.continued && tl.Events[y.start.position].F == history.Extend {
 		f.add(v, positions, clients, "%s's extension of an expired hold succeeded at %s, while %s held %s",

@@ -14,7 +14,7 @@ import (
 //  1. The holder had a grant (granted).
 //  2. A fault, while it lasted, cost it the lease (losses).
 //  3. The holder could not have known yet (unaware).
-//  4. Once it can know, it stops (revivals, and the conflict rule for the rest of the hold).
+//  4. Once it can know, it stops (revivals, limitOf, and the conflict rule for the rest of the hold).
 
 // Limitation is an instance of the rule by which an overlap is excused: a fault has cost a holder its lease, and the
 // lock has not promised to survive that. Such an overlap is counted and is no violation.
@@ -141,8 +141,9 @@ var exemptions = []exemption{
 	},
 	{
 		Limitation: Limitation{
-			"no-loss-signal", "user-supplied locks with neither a deadline nor `Lost`", leaseEnd, "the release",
-			"a lock with neither Until nor Lost cannot tell its holder that a fault cost it the lease",
+			"no-loss-signal", "user-supplied locks with neither a deadline nor `Lost`", leaseEnd,
+			"one lease after the holder received the grant or renewal on which it began",
+			"a holder with neither Until nor Lost cannot know that a fault has cost it a part of its lease",
 		},
 		manner: obstructs, warning: "unsignalled-loss",
 	},
@@ -199,6 +200,7 @@ type promise struct {
 type window struct {
 	from, to instant
 	row      *exemption
+	limit    *Overdue // see withoutOverdue
 }
 
 var never = instant{math.MaxInt64, forever}
@@ -214,7 +216,7 @@ func (tl *Timeline) exempt(r *reliance) (windows []window, lost time.Duration) {
 	lost = never.time
 	o := &tl.operations[r.acquire]
 	if row := tl.failedOpen(o); row != nil && tl.Header.Excuses() { // also with a grant, of which it has not heard
-		return []window{{instant{r.start.time, none}, never, row}}, r.start.time
+		return []window{{from: instant{r.start.time, none}, to: never, row: row}}, r.start.time
 	} else if !tl.granted(o) {
 		return nil, lost
 	}
@@ -232,7 +234,7 @@ func (tl *Timeline) exempt(r *reliance) (windows []window, lost time.Duration) {
 
 // unaware is the time after a loss in which the holder cannot know of it.
 func (tl *Timeline) unaware(r *reliance, l loss) (windows []window) {
-	w := window{instant{l.at, none}, never, l.row}
+	w := window{instant{l.at, none}, never, l.row, l.limit}
 	switch {
 	case r.learns == byDeadline:
 		// Every deadline that the lock states later says that the hold has survived.

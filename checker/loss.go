@@ -20,6 +20,8 @@ type loss struct {
 	later []promise
 	// minor says that the hold could do without that server. Calls may fail for such a loss, but no rival gets in.
 	minor bool
+	// limit ends the excuse of a holder that is never told; nil = nothing does.
+	limit *Overdue
 }
 
 // losses lists what faults have cost a hold. A deadline comes before the regular end of its lease, so a holder that
@@ -129,7 +131,11 @@ func (tl *Timeline) lapses(r *reliance, leases []lease) (losses []loss) {
 			how = freezes
 		}
 		if row := tl.rowFor(how, longest.kind); row != nil {
-			losses = append(losses, loss{at: max(l.Lapse, during[0].from), row: row})
+			lapse := loss{at: max(l.Lapse, during[0].from), row: row}
+			if how == obstructs {
+				lapse.limit = tl.limitOf(r, l, during)
+			}
+			losses = append(losses, lapse)
 			servers[l.Slot.Server] = true
 		}
 	}

@@ -26,10 +26,12 @@ func (tl *Timeline) protect(log *lockLog) {
 	if len(tl.earlyEnds) == 0 && (!tl.Header.Opaque || len(tl.impacts) == 0) {
 		return
 	}
-	contests := make(map[*claim][]time.Duration)
+	contests, contestedUntil := make(map[*claim][]time.Duration), make(map[*claim]time.Duration)
 	for next, holders := range tl.conflicts(log.holds) {
+		end := tl.conflictEnd(next, holders).time
 		for _, c := range append(holders, next) {
 			contests[c] = append(contests[c], next.start.time)
+			contestedUntil[c] = max(contestedUntil[c], min(c.end.time, end))
 		}
 	}
 	windows := make(map[*claim][]window)
@@ -48,6 +50,7 @@ func (tl *Timeline) protect(log *lockLog) {
 		if len(r.contests) == 0 || !tl.Header.Opaque {
 			exempt = slices.DeleteFunc(exempt, func(w window) bool { return w.row.manner != cutsShort })
 		}
+		exempt, c.overdue = withoutOverdue(exempt, contestedUntil[c])
 		if len(exempt) > 0 {
 			windows[c] = exempt
 		}

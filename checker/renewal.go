@@ -85,7 +85,7 @@ func (tl *Timeline) abandoned(log *lockLog, f *findings) {
 	for next, holders := range tl.conflicts(log.claims) {
 		for _, c := range holders {
 			r := tl.relianceOn(c, nil)
-			if r.learns != neverTold {
+			if r.learns != neverTold || overdueAmong(next.start.time, c) != nil { // a fault kept that one from renewing
 				continue
 			}
 			for _, l := range tl.leasesOf(r) {

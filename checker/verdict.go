@@ -240,6 +240,8 @@ type Violation struct {
 	Text string `json:"text"`
 	// Cause is what led to it, as far as the history tells.
 	Cause Cause `json:"cause,omitempty"`
+	// Overdue is set for an overlap whose holder has outlasted its excuse.
+	Overdue *Overdue `json:"overdue,omitempty"`
 }
 
 // The kinds of violations.

@@ -50,9 +50,9 @@ const session = 10 * time.Second
 
 func TestSkipIfTakenOnZooKeeper(t *testing.T) {
 	picklock.TestJob(t, picklock.Job{
-		ZooKeeper: true, Lease: session, Longest: time.Minute,
+		ZooKeeper: true, Lease: session, Longest: time.Minute, Stops: true,
 		New: func(m *picklock.Machine) (func(context.Context) error, error) {
-			queue := Queue{m.ZooKeeper(), "/billing", time.Second}
+			queue := Queue{m.ZooKeeper(), "/billing", time.Second, session}
 			return func(ctx context.Context) error { return queue.SkipIfTaken(ctx, m.Work) }, nil
 		},
 	})
@@ -62,7 +62,7 @@ func TestLeadOnZooKeeper(t *testing.T) {
 	picklock.TestLeader(t, picklock.Leader{
 		ZooKeeper: true, Lease: session, Within: 3 * session,
 		New: func(m *picklock.Machine) (func(context.Context) error, error) {
-			queue := Queue{m.ZooKeeper(), "/reaper", 3 * time.Second}
+			queue := Queue{m.ZooKeeper(), "/reaper", 3 * time.Second, session}
 			return func(ctx context.Context) error { return queue.Lead(ctx, m.Duty) }, nil
 		},
 	})

@@ -17,6 +17,8 @@ type Queue struct {
 	Path string
 	// Pause is the time between two attempts, and between two duties.
 	Pause time.Duration
+	// Session is the timeout of the connection's session.
+	Session time.Duration
 }
 
 // first joins the queue unless the owner is in it, and reports whether it is at its head. The owner is in the name of
@@ -58,14 +60,32 @@ func (q Queue) leave(owner string) {
 	}
 }
 
-// SkipIfTaken does work of any length, unless another machine is at it.
+// SkipIfTaken does work of any length, unless another machine is at it. It cancels the work before the session can
+// have expired.
 func (q Queue) SkipIfTaken(ctx context.Context, work Work) error {
-	owner := rand.Text()
+	owner, asked := rand.Text(), time.Now()
 	defer q.leave(owner)
 	if first, err := q.first(owner); !first {
 		return err
 	}
-	return work(ctx)
+	safe := q.Session * 9 / 10
+	if time.Since(asked) >= safe {
+		return errors.New("the lock was granted too late")
+	}
+	held, stop := context.WithCancel(ctx)
+	defer stop()
+	expiry := time.AfterFunc(time.Until(asked.Add(safe)), stop)
+	defer expiry.Stop()
+	go func() {
+		for sleep(held, q.Pause) {
+			asked := time.Now()
+			names, _, _ := q.Conn.Children(q.Path)
+			if slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, owner) }) {
+				expiry.Reset(time.Until(asked.Add(safe)))
+			}
+		}
+	}()
+	return work(held)
 }
 
 // Lead does the duty for as long as this machine is at the head of the queue. It asks before each duty.

@@ -21,6 +21,12 @@ func (w wording) ofFlaws() string {
 	case cause.TimeUp:
 		return w.say("%s had been called at %s with a timeout of %s", event, w.From,
 			quantity.Length(w.Invocation(w.Op(event)).Wait))
+	case cause.Overdue:
+		activity := "held the lock"
+		if w.Log.Function != "" {
+			activity = "worked"
+		}
+		return w.say("%s %s until %s on a lease that it had received by %s", w.thread(), activity, w.To, w.From)
 	case cause.NoDeadline:
 		return w.say("%s had stated no deadline", event)
 	case cause.Token:

@@ -29,6 +29,8 @@ type functions struct {
 	entered map[int64][]evidence.Frame
 	// origins is evidence.Log.Origins.
 	origins map[int64]int64
+	// ignoredSignal is evidence.Log.IgnoredSignal.
+	ignoredSignal atomic.Bool
 	// settledWorks counts the pieces of work that began after all faults.
 	settledWorks atomic.Int64
 	// awaitsDuty says that the run goes on until a loop does the duty at the end of the workload.
@@ -93,6 +95,7 @@ func (c *client) callFunction(call *functionCall, begun, ended func()) {
 	call.by, call.cancel, first.Of = c, cancel, call
 	ctx = declared.WithInvocation(ctx, declared.Invocation{Words: call.words, Call: call})
 	c.do(func() {
+		c.process.NoteCall()
 		c.beginOnFreeThread(call, first)
 		c.run.recorder.waits(call.thread, true)
 		begun()

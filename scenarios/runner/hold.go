@@ -119,10 +119,7 @@ func (c *client) until(granted bool) (deadline time.Time, assumed bool) {
 
 // assumeLease relies on a hold for one lease from the request that won it. A session renews itself.
 func (c *client) assumeLease(granted bool) time.Time {
-	if _, session := c.link.session(); session {
-		return c.assumeRenewed(granted)
-	}
-	if !granted || !c.run.entry.Guarantees.Leased {
+	if _, session := c.link.session(); session || !granted || !c.run.entry.Guarantees.Leased {
 		return time.Time{}
 	}
 	if start := c.calls.Latest().Lease.Start(max(c.run.scenario.Servers, 1)); !start.IsZero() {
@@ -131,14 +128,6 @@ func (c *client) assumeLease(granted bool) time.Time {
 		}
 	}
 	return c.deadline // a call that sent nothing extends nothing, and a shorter lease takes nothing away
-}
-
-// assumeRenewed relies on a hold until the loss signal, and without one for the session, if there is one.
-func (c *client) assumeRenewed(bool) (until time.Time) {
-	if c.lost == nil {
-		until, _ = c.link.session()
-	}
-	return until
 }
 
 // describeDeadline puts the deadline into an event, in simulated time.
@@ -155,20 +144,11 @@ func (c *client) renewed() {
 	if c.depth == 0 || c.deadline.Equal(until) || until.IsZero() {
 		return
 	}
-	if assumed && c.outlived(until) {
-		return
-	}
 	c.deadline, c.assumed = until, assumed
 	e := history.Event{Type: history.Info, F: history.Renew}
 	c.describeDeadline(&e)
 	now := c.belief
 	c.record(e, func() { c.run.recorder.hold(c, now) })
-}
-
-// outlived reports whether a later deadline rests on a request that was sent after the present one had passed. It may
-// be that of a new session, which does not have the hold.
-func (c *client) outlived(until time.Time) bool {
-	return !c.deadline.IsZero() && until.Sub(c.deadline) > leaseKept(c.lease())
 }
 
 func (c *client) valid() bool {

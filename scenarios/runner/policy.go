@@ -131,7 +131,7 @@ func blackBox(entry *impl.Entry) policy {
 		explains: func(s *scenarios.Scenario) bool { return s.Server == scenarios.RedisMachine && s.Servers <= 1 },
 	}
 	if entry.Guarantees.Renewed {
-		p.assume, p.contextEnd = (*client).assumeRenewed, afterRelease
+		p.assume, p.contextEnd = assumeNothing, afterRelease
 		p.acquired = func(c *client) {
 			c.noteToken()
 			c.run.noteBackground(c)

@@ -170,6 +170,9 @@ func (a *analysis) find() []Clause {
 	if len(a.v.Processes) == 0 {
 		return nil
 	}
+	if a.v.Overdue != nil {
+		return a.overdue()
+	}
 	return a.subject.find(a)
 }
 
@@ -199,7 +202,7 @@ func (a *analysis) ofLock() []Clause {
 		return a.stuck()
 	case checker.KindClobbered:
 		return a.first(a.clobbered, a.stuck)
-	case checker.KindEarlyGrant:
+	case checker.KindEarlyGrant, checker.KindGrantOverlap, checker.KindIllegalAcquire:
 		return a.earlyGrant()
 	case checker.KindLateWrite:
 		return a.lateWrite()

@@ -70,8 +70,11 @@ const MostCandidates = 4
 func Candidates(verdicts []checker.Verdict, counts func(checker.Property) bool, most int) (all []Violated) {
 	for _, verdict := range verdicts {
 		if !verdict.Skipped && (counts == nil || counts(verdict.Property)) {
-			for i, v := range verdict.Violations {
-				if most == 0 || i < most {
+			taken := map[bool]int{}
+			for _, v := range verdict.Violations {
+				isOverdue := v.Overdue != nil
+				taken[isOverdue]++
+				if most == 0 || taken[isOverdue] <= most {
 					all = append(all, Violated{verdict.Property, v})
 				}
 			}
@@ -83,6 +86,9 @@ func Candidates(verdicts []checker.Verdict, counts func(checker.Property) bool, 
 		all = slices.DeleteFunc(all, isSkip)
 	}
 	rank := func(x Violated) int {
+		if x.Violation.Overdue != nil { // one defect of all such runs must not hide their others
+			return 2
+		}
 		switch x.Violation.Kind {
 		case checker.KindOverlap, checker.KindTwoLeaders, checker.KindStuck, checker.KindBlocked, checker.KindKeyOrder:
 			return 0

@@ -29,7 +29,7 @@ var leakRows = []*Kind{
 	row("stuck/leaked/lost-reply", "an acquire's write stays when its reply is lost or late",
 		has(Stayed), has(Replied, by(ledger.Acquire, ledger.Reentry), unanswered)),
 	row("stuck/leaked/clobbered", "a failed acquire replaces another client's value, and its own then stays",
-		has(Stayed), has(Changed), has(Returned, by(ledger.Acquire), failure)),
+		has(Stayed), has(Changed), has(Returned, by(ledger.Acquire), failure)).or(has(Wrote), has(AskedAgain)),
 	row("stuck/leaked/late-retry", "an acquire goes on after it has given up, and takes the lock for nobody",
 		has(RetriedLate)),
 	row("stuck/leaked/abandoned", "an acquire that fails or gives up leaves what it wrote",
@@ -44,6 +44,7 @@ var leakRows = []*Kind{
 
 // overlapRows: the data of a holder did not keep another out.
 var overlapRows = []*Kind{
+	row("overlap/outlived/no-deadline", "nothing stops a holder when a fault has let its lease run out", has(Overdue)),
 	row("overlap/unchecked/own-node", "an acquire succeeds although its own node is gone", has(Unnoticed)),
 	row("overlap/identity/shared", "two clients or threads use one owner token", has(SameToken)),
 	row("overlap/identity/reused", "a client reuses its owner token, so a late request matches its next hold",

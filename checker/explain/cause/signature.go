@@ -36,6 +36,8 @@ func (d *Data) signature(c *Clause) string {
 	}
 	e, method := c.Request, Background
 	switch {
+	case c.Fact == Overdue: // every way to acquire lacks the deadline
+		return ""
 	case e != nil && e.IsRequest() && !d.InBackground(e):
 		method = ledger.Method(d.Invocation(e.Op), d.Log)
 	case e == nil && c.Event != nil && d.Op(c.Event) != none:

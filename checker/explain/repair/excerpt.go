@@ -23,7 +23,7 @@ type Excerpt struct {
 
 // The renewal uses the deadline, so its names show both.
 const ofRenewal = "overlap/expired/late-start overlap/expired/deadline overlap/overwritten/renewal " +
-	"*/unrenewed/refused overlap/unlocked/lost ignored-loss"
+	"*/unrenewed/refused overlap/unlocked/lost overlap/outlived/no-deadline ignored-loss"
 
 var excerpts = []Excerpt{
 	{ID: "acquire", names: "stuck/leaked/no-ttl overlap/overwritten/acquire overlap/overwritten/getset"},
@@ -39,7 +39,8 @@ var excerpts = []Excerpt{
 	{ID: "failed-create", ZooKeeper: true, names: "stuck/leaked/abandoned stuck/leaked/lost-reply"},
 	{ID: "wait", ZooKeeper: true, names: "overlap/unchecked/wake-up overlap/unchecked/order overlap/unchecked/own-node " +
 		"stuck/asleep/missed-release stuck/asleep/notified stuck/asleep/wrong-node"},
-	{ID: "session-deadline", ZooKeeper: true, names: "overlap/expired/session */unrenewed/unanswered"},
+	{ID: "session-deadline", ZooKeeper: true, names: "overlap/expired/session */unrenewed/unanswered " +
+		"overlap/outlived/no-deadline"},
 	{ID: "repeated-release", ZooKeeper: true, names: "stuck/leaked/failed-release unretryable-release"},
 }
 

@@ -3,6 +3,12 @@ package repair
 const lostWithoutReply = "It is also lost once no renewal has succeeded for nearly a lease, which needs a timer of " +
 	"its own."
 
+const (
+	oneLeaseLater = "one lease after the last successful acquire or renewal was sent, less a margin for drift, such " +
+		"as 1 % of the lease."
+	orFence = "Or have the store check a fencing token, and declare {Fenced}."
+)
+
 // leaseRepairs are about how long the lock lasts.
 var leaseRepairs = []Repair{
 	{
@@ -42,6 +48,22 @@ var leaseRepairs = []Repair{
 				"well below the lease, and send the next one while the lease lasts."),
 			otherwise("Set a timer that does not wait for the renewals, and [stop] before a lease has passed since the " +
 				"last successful one was sent. Leave a margin for drift, such as 1 % of the lease."),
+		},
+		"A holder that cannot reach the server is not told that its lease has ended, so it has to keep the time " +
+			"itself.",
+	},
+	{
+		"overlap/outlived/no-deadline",
+		[]step{
+			given(ignoredSignal, "If the real work ends when the event or signal that it is given is set, declare "+
+				"{Stops}: only then does the stand-in obey it. Otherwise make it do so, before the lease can have ended."),
+			on(ofJob|onZooKeeper, stopWithTheSession+" Then declare {Stops}. "+orFence),
+			on(ofJob, "Set a timer that does not wait for the renewals, and stop the work at a deadline: "+oneLeaseLater+
+				" Then declare {Stops}. Or renew before each step that is shorter than the lease, and end at an error. "+
+				orFence),
+			on(onZooKeeper, "Give the holder a loss signal at a disconnect, and before the session can have expired, or "+
+				"give it a deadline."),
+			otherwise("Give the holder a deadline, or a loss signal at that time: " + oneLeaseLater),
 		},
 		"A holder that cannot reach the server is not told that its lease has ended, so it has to keep the time " +
 			"itself.",

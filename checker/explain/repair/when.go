@@ -85,12 +85,15 @@ func cites(fact cause.Fact, words string) *sign {
 	return &sign{string(fact), words, func(f cause.Facts) bool { return f.Has(fact) }}
 }
 
+func gaveIgnoredSignal(f cause.Facts) bool { return f.Log.IgnoredSignal }
+
 var (
 	loopBlocked    = cites(cause.Starved, "the event loop was blocked")
 	sessionGone    = cites(cause.NoSession, "the client's ZooKeeper session had expired")
 	deadWrites     = cites(cause.WroteInVain, "the client kept writing to a broken connection")
 	hangs          = cites(cause.Hung, "a request had no reply, and its connection was still open")
 	unconnected    = cites(cause.Disconnected, "the client had no working connection")
+	wonInVain      = cites(cause.AskedAgain, "the acquire went on waiting after its own takeover")
 	missedLoss     = cites(cause.Missed, "the hold went on after a renewal had found its key gone")
 	unbalanced     = cites(cause.Unbalanced, "a permit was not returned")
 	lateTimeout    = &sign{"late-timeout", "the client gave up a lost request, but late", hungUntilTimeout}
@@ -115,5 +118,6 @@ var (
 	slowPolling    = &sign{"polls-slowly", "the waiter polls, and did try again later", pollsSlowly}
 	failedRenewal  = &sign{"failed-renewal", "a renewal had failed or got no reply", renewalFailed}
 	lastFailed     = &sign{"last-failed", "the last request to a server failed or got no reply", endedInFailure}
+	ignoredSignal  = &sign{"ignored-signal", "the work is given a signal, and {Stops} is not declared", gaveIgnoredSignal}
 	lostCounter    = &sign{"lost-counter", "the server lost the counter", counterLost}
 )

@@ -86,7 +86,7 @@ var (
 var withoutLossSignal = map[string]string{
 	"pause":          "a machine that is paused, or whose timers do not fire, cannot notice that its lease has run out",
 	"stall":          "a stalled thread cannot notice that the lease has run out",
-	"no-loss-signal": "a job that does not stop its work goes on after a partition or a late reply has cost it the lease",
+	"no-loss-signal": "a job that does not stop its work goes on after a fault has cost it a part of its lease",
 }
 
 // Of returns the subject of a history.

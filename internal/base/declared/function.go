@@ -75,6 +75,9 @@ func AsWrite(ctx context.Context) context.Context { return context.WithValue(ctx
 // IsWrite reports whether AsWrite has made ctx.
 func IsWrite(ctx context.Context) bool { return ctx.Value(writeKey{}) != nil }
 
+// SignalSink is a StandIn that is told when the work gets a signal to stop, and the job does not declare Stops.
+type SignalSink interface{ SignalIgnored() }
+
 // LoopSink is a StandIn that is told while code blocks an event loop that has other tasks or timers.
 type LoopSink interface {
 	LoopBlocked(at runtime.Frame)

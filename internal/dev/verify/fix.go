@@ -60,7 +60,10 @@ func optionsOf(h *history.Header) map[string]bool {
 	case !h.Opaque:
 		return nil
 	case h.Job != nil:
-		return map[string]bool{"lease": true, "every": h.Job.Every > 0, "failsopen": h.Checks.FailsOpen}
+		return map[string]bool{
+			"lease": true, "every": h.Job.Every > 0, "failsopen": h.Checks.FailsOpen, "stops": h.Job.Stops,
+			"fenced": h.Job.Fenced,
+		}
 	case h.Loop != nil:
 		return map[string]bool{"lease": true, "within": true, "restarts": h.Loop.Restarts > 0}
 	}

@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -39,7 +40,11 @@ var flawChecks = map[cause.Fact]func(claim) bool{
 		return won(c.Event) && call.Time == c.From && call.Wait > 0 && c.Event.Time-c.From >= call.Wait*9/10
 	},
 	cause.NoDeadline: func(c claim) bool { return won(c.Event) && (c.Event.Deadline == 0 || c.Event.Assumed) },
-	cause.Token:      func(c claim) bool { return won(c.Event) },
+	cause.Overdue: func(c claim) bool {
+		return won(c.Event) && c.Event.Deadline == 0 && !c.Event.Notifies && c.From <= c.Event.Time &&
+			c.To-c.From > cmp.Or(c.Event.Lease, c.Header.Lease) && c.heldUntil()
+	},
+	cause.Token: func(c claim) bool { return won(c.Event) },
 	cause.LeaseRan: func(c claim) bool {
 		return len(c.request.Changes) > 0 && c.From <= c.request.Time && c.any(func(e *evidence.Entry) bool {
 			return c.position(e) > c.position(c.request) && e.Time == c.To && len(e.Changes) > 0

@@ -20,7 +20,8 @@
 //	preempt 0                     from now on, ask at each preemption point
 //	tick 0                        its earliest timer is due
 //	locate 0                      from now on, send from whenever its code starts a timer
-//	timers LIMIT                  ask for its latest timer that is due by LIMIT
+//	timers LIMIT [new]            ask for its latest timer that is due by LIMIT. new leaves out its routines: timers
+//	                              for no call, with the span of one that was running at its first call
 //	census 0                      ask what it keeps running
 //	isolate 0                     make all its files private, as newjob and newleader do
 //	new CALL <LOCK> LEASE PERMITS SERVER,... <KEY>...
@@ -83,6 +84,7 @@
 //	effect WORK CALL <STACK>      the same for a single write, which is short and never fails
 //	item WORK CALL <STACK>        the same for one item of a draft's work
 //	looped 0                      the work is in a loop, and is sent as an effect after the first item
+//	ignored 0                     the work was given a signal to stop, and the job does not declare stops
 //	leave WORK                    it ends that early
 //	access ACCESS CALL GET|PUT|SWAP <KEY> <VALUE> <EXPECTED> <STACK>
 //	                              it uses the store; the VALUE of a GET is empty, or the span by which it lags

@@ -234,6 +234,8 @@ func (m *machine) perform(a *action, now time.Time) {
 		}
 	case "work", "effect", "item":
 		m.work(a)
+	case "ignored":
+		m.standIn.(declared.SignalSink).SignalIgnored()
 	case "looped":
 		m.loopTimedOnce.Store(true)
 	case "lockkey":
@@ -307,7 +309,7 @@ func (m *machine) nextTimer(after, before time.Duration) time.Duration {
 	return before
 }
 
-// lastTimer is the span until the last timer that is due within a span, or 0. Like nextTimer, it reads no clock.
+// lastTimer is for sim.Proxy.SetLastTimer. Like nextTimer, it reads no clock.
 func (m *machine) lastTimer(within time.Duration) time.Duration {
 	m.guest.mutex.Lock()
 	defer m.guest.mutex.Unlock()
@@ -315,7 +317,8 @@ func (m *machine) lastTimer(within time.Duration) time.Duration {
 		return 0
 	}
 	now := m.process.Node().Monotonic() + m.uptime
-	actions, _ := m.guest.process.step(m.last, newEvent("timers", (now+within).Microseconds())) // an error recurs
+	query := newEvent("timers", (now + within).Microseconds(), "new")
+	actions, _ := m.guest.process.step(m.last, query) // an error recurs
 	i := slices.IndexFunc(actions, func(a action) bool { return a.verb == "latest" })
 	if i < 0 {
 		return 0

@@ -1,6 +1,10 @@
 package warning
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/picklock-dev/picklock/scenarios"
+)
 
 // uninformed reports whether there were holds, and none came with a deadline or a loss signal.
 func (r *Recording) uninformed() bool {
@@ -18,19 +22,26 @@ func (r *Recording) uninformed() bool {
 // unknownDeadline is about holders that cannot time themselves: the lock renews out of their sight, or runs them.
 func unknownDeadline(r *Recording) string {
 	switch {
-	case !r.Inspected || !r.Header.Renews && !r.Observed.Callback || !r.uninformed():
+	case !r.Inspected || r.assumesDeadline() || !r.uninformed():
 		return ""
 	case r.Observed.Callback:
 		return "the lock does not end the context of its callback when the hold is over, so a long critical section " +
 			"runs beside the next holder"
+	case r.Scenario.Server == scenarios.ZooKeeperMachine:
+		return "the lock has neither a deadline nor a loss signal, so a holder cannot know that its session has ended"
 	}
 	return "the lock has neither a deadline nor a loss signal, so a holder cannot know that its renewal has failed"
+}
+
+// assumesDeadline reports whether the workload ends a hold one lease after its grant, if the lock tells it nothing.
+func (r *Recording) assumesDeadline() bool {
+	return !r.Header.Renews && !r.Observed.Callback && r.Scenario.Server != scenarios.ZooKeeperMachine
 }
 
 // assumedDeadline is about the other holders that are told nothing. The workload dates their holds by the requests,
 // which an application does not see.
 func assumedDeadline(r *Recording) string {
-	if !r.Inspected || r.Header.Renews || r.Observed.Callback || !r.uninformed() {
+	if !r.Inspected || !r.assumesDeadline() || !r.uninformed() {
 		return ""
 	}
 	return "the lock has neither a deadline nor a loss signal, so a holder cannot know when its hold ends; this test " +

@@ -23,7 +23,7 @@ const (
 	sessionIsClosed = "an acquire closes its extra session"
 )
 
-// bareNode polls to create one ephemeral node. It states no deadline, so picklock dates its holds by the session.
+// bareNode polls to create one ephemeral node. It tells its holder nothing.
 type bareNode struct {
 	conn    *zk.Conn
 	path    string

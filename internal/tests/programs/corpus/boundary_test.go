@@ -34,12 +34,12 @@ var boundaryRows = []row{
 		suite: "production-renewal", scenario: outlastsErrors + faults("down redis for 10ms at 400ms"),
 	},
 	{
-		design: boundary("long-backoff"), bug: "broken", label: "less than half a lease left", limitation: "no-loss-signal",
-		missed: "the case is excused", scenario: outlastsErrors + faults("loading redis for 350ms at 450ms"),
+		design: boundary("long-backoff"), bug: "broken", label: "less than half a lease left", defect: noDeadline,
+		blames: "base.try", scenario: outlastsErrors + faults("loading redis for 350ms at 450ms"),
 	},
 	{
-		design: boundary("long-backoff"), bug: "broken", label: "pause before a new connection", limitation: "no-loss-signal",
-		missed: "the case is excused", scenario: outlastsErrors + faults("lose renewal #2 of c1"),
+		design: boundary("long-backoff"), bug: "broken", label: "pause before a new connection", defect: noDeadline,
+		blames: "base.try", scenario: outlastsErrors + faults("lose renewal #2 of c1"),
 	},
 
 	// An early end excuses the overlap, but not that the hold goes on.

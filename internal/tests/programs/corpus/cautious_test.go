@@ -41,6 +41,10 @@ var auditRows = []row{
 	},
 	{
 		design: cautious, bug: tellsHolder, limitation: "no-loss-signal", warning: scenarios.UnsignalledLoss,
+		scenario: behindHolder("work") + faults("cut c1-redis for 5s silent at 2s", "pause c1 for 10ms at 2100ms"),
+	},
+	{
+		design: cautious, bug: tellsHolder, label: "without a pause", defect: noDeadline, blames: "cautiousLock.keep.func1",
 		scenario: behindHolder("work") + faults("cut c1-redis for 5s silent at 2s"),
 	},
 	{

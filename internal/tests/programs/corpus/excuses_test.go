@@ -64,20 +64,20 @@ var excuseRows = []row{
 		scenario: outlastsErrors + faults("loading redis for 100ms at 450ms"),
 	},
 	{
-		design: tendedSilent, label: "error replies until the lease ends", limitation: "no-loss-signal",
-		scenario: outlastsErrors + faults("loading redis for 1200ms at 450ms"),
+		design: tendedSilent, label: "error replies until the lease ends", defect: noDeadline,
+		blames: "bareLock.try", scenario: outlastsErrors + faults("loading redis for 1200ms at 450ms"),
 	},
 	{
 		design: ticking, bug: forgetsOldRenewal, defect: "overlap/unrenewed/too-late", blames: "tickingLock.renew",
 		scenario: outlastsErrors + faults("lose reply to renewal of c1 silent"),
 	},
 	{
-		design: waitingTicks, label: "renewal that never returns", limitation: "no-loss-signal",
-		scenario: outlastsErrors + faults("lose reply to renewal of c1 silent"),
+		design: waitingTicks, label: "renewal that never returns", defect: noDeadline,
+		blames: "bareLock.try", scenario: outlastsErrors + faults("lose reply to renewal of c1 silent"),
 	},
 	{
-		design: scored, label: "outage that ends too late for the next renewal", limitation: "no-loss-signal",
-		scenario: waitsForRenewer + faults("cut c1-redis for 600ms reset at 600ms"),
+		design: scored, label: "outage that ends too late for the next renewal", defect: noDeadline,
+		blames: "newScored.func2", scenario: waitsForRenewer + faults("cut c1-redis for 600ms reset at 600ms"),
 	},
 	{
 		design: scored, label: "pause", limitation: "pause",

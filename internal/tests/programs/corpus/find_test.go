@@ -174,7 +174,8 @@ func (r row) checkTwinInSuite(t *testing.T, twin *testedLock) {
 	t.Helper()
 	row := twin.runSuite(t, r.searchOrder(t, twin)[0], runner.Wanted{}, nil)[0]
 	for _, d := range row.Defects {
-		if d.Property != campaign.Leaks || d.Name == r.defect {
+		// Some designs tell their holder nothing, to test the rules for such locks.
+		if d.Property != campaign.Leaks && d.Name != noDeadline || d.Name == r.defect {
 			t.Errorf("the twin fails with %s in seed %d of %s", d.Name, d.Seed, r.suite)
 		}
 	}

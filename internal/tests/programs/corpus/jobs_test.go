@@ -109,11 +109,6 @@ var jobRows = []row{
 		scenario:   clients("run 600ms", "wait 1100ms, run 100ms") + faults("pause c1 for 700ms after acquire of c1"),
 		limitation: "pause",
 	},
-	{
-		design: renewJob, label: "partitioned",
-		scenario:   pastLease + faults("cut c1-redis for 1900ms silent in section of c1"),
-		limitation: "no-loss-signal",
-	},
 
 	// The lease is no substitute for the longest work.
 	{

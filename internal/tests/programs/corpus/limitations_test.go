@@ -48,8 +48,8 @@ var limitationRows = []row{
 		scenario: waitsForRenewer + faults("stall c1 before site #1 for 2s at 550ms"),
 	},
 	{
-		design: renewedSilent, label: "partition", limitation: "no-loss-signal",
-		scenario: waitsForRenewer + faults(silentPartition),
+		design: renewedSilent, label: "partition", defect: noDeadline,
+		blames: "bareLock.try", scenario: waitsForRenewer + faults(silentPartition),
 	},
 	{
 		design: renewedSilent, label: "pause", limitation: "pause",
@@ -89,6 +89,6 @@ var limitationRows = []row{
 		design: bareZooKeeper, bug: signalCanCome, defect: "overlap/expired/session", blames: "bareNode.lock",
 		suite: "short-session",
 		scenario: clients(holds("0s", "4s"), holds("100ms", "100ms")) + "heal: 4s\nuntil: 5s\n" +
-			faults("cut c1-zookeeper for 3s silent at 100ms"),
+			faults("cut c1-zookeeper for 3s silent at 100ms", "pause c1 for 10ms at 500ms"), // that excuses the twin
 	},
 }

@@ -16,7 +16,7 @@ func allRows() []row {
 		idiomRows, statementRows, backgroundRows,
 		formsRows, kindRows, operationRows, scenarioRows, conditionRows, defectsRows, trialRows, guestRows, guestJobRows,
 		names, rules, misleading, extremeRows, jobRows, jobMarginRows, stepRows, handlerRows, loopRows, reachRows,
-		callErrorRows, lockKeyRows, usedRows, faultlessRows, headlineRows, activityRows, unprovokedRows,
+		callErrorRows, lockKeyRows, usedRows, faultlessRows, headlineRows, activityRows, unprovokedRows, overdueRows,
 	)
 }
 

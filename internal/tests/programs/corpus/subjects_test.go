@@ -38,24 +38,24 @@ var subjectRows = []row{
 		suite: "steps", scenario: lateRival + faults("down redis1 for 1ms at 300ms", "down redis2 for 1ms at 700ms"),
 	},
 	{
-		design: votedMajority, label: "two servers in turn", limitation: "no-loss-signal",
-		scenario: lateRival + faults("cut c1-redis1 for 1100ms reset at 300ms", "cut c1-redis2 for 1100ms reset at 1600ms"),
+		design: votedMajority, label: "two servers in turn", defect: noDeadline,
+		blames: "votedLock.vote.func1", scenario: lateRival + faults("cut c1-redis1 for 1100ms reset at 300ms", "cut c1-redis2 for 1100ms reset at 1600ms"),
 	},
 	{
-		design: votedMajority, label: "one server of a bare majority", limitation: "no-loss-signal",
-		scenario: lateRival + faults("cut c1-redis3 for 500ms reset at start", "cut c1-redis1 for 1200ms reset at 1400ms"),
+		design: votedMajority, label: "one server of a bare majority", defect: noDeadline,
+		blames: "votedLock.vote.func1", scenario: lateRival + faults("cut c1-redis3 for 500ms reset at start", "cut c1-redis1 for 1200ms reset at 1400ms"),
 	},
 	{
 		design: votedTimestamp, bug: renewalReloaded, defect: "overlap/unrenewed/unanswered", blames: "votedLock.vote.func1",
 		suite: "steps", scenario: lateRival + faults("down redis for 1ms at 300ms"),
 	},
 	{
-		design: votedTimestamp, label: "long outage", limitation: "no-loss-signal",
-		scenario: lateRival + faults("down redis for 1100ms at 300ms"),
+		design: votedTimestamp, label: "long outage", defect: noDeadline,
+		blames: "votedLock.vote.func1", scenario: lateRival + faults("down redis for 1100ms at 300ms"),
 	},
 	{
-		design: pulsing, label: "outage after the first lease", limitation: "no-loss-signal",
-		scenario: lateRival + faults("down redis for 1ms at 100ms", "cut c1-redis for 1200ms reset at 1600ms"),
+		design: pulsing, label: "outage after the first lease", defect: noDeadline,
+		blames: "pulseLock.try", scenario: lateRival + faults("down redis for 1ms at 100ms", "cut c1-redis for 1200ms reset at 1600ms"),
 	},
 
 	// A field's TTL is a lease, whether or not the hash ends with it.

@@ -22,9 +22,15 @@ function lockKeys(...patterns) {
   for (const pattern of patterns) machine.send(`lockkey 0 ${encode(pattern)}`);
 }
 
-/** Finds a signal that is an argument, or the property signal of one. */
-function signalIn(/** @type {any[]} */ args) {
-  return args.flatMap((arg) => [arg, arg?.signal]).find((value) => value instanceof AbortSignal);
+/**
+ * Finds the signal that the work obeys: an argument, or the property signal of one.
+ * @param {any[]} args
+ * @param {unknown} stops whether the job declares that option
+ */
+function signalIn(args, stops) {
+  const signal = args.flatMap((arg) => [arg, arg?.signal]).find((value) => value instanceof AbortSignal);
+  if (signal && !stops) machine.send('ignored 0');
+  return stops ? signal : undefined;
 }
 
 /**
@@ -72,7 +78,7 @@ export async function construct(id, [encoded, ...fields]) {
     const options = optionsOf(exports, name);
     const m = {
       ...machineOf(fields),
-      work: (/** @type {unknown[]} */ ...args) => work(options.stops ? signalIn(args) : undefined),
+      work: (/** @type {unknown[]} */ ...args) => work(signalIn(args, options.stops)),
       duty: async () => machine.send(`duty 0 ${tracedSite()}`),
       store: newStore(),
       lockKeys,

@@ -110,7 +110,11 @@ class Machine(calls.Machine):
     def _signals(self, *arguments: Any) -> list[Any]:
         import asyncio  # after the replacements
 
-        return [value for value in arguments if self._stops and isinstance(value, threading.Event | asyncio.Event)]
+        signals = [value for value in arguments if isinstance(value, threading.Event | asyncio.Event)]
+        if signals and not self._stops:
+            scheduler.machine.send("ignored 0")
+            return []
+        return signals
 
     def work_sync(self, /, *args: object, **options: object) -> None:
         signals = self._signals(*args, *options.values())

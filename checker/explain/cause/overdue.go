@@ -1,0 +1,68 @@
+package cause
+
+import (
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/explain/evidence"
+	"github.com/picklock-dev/picklock/checker/explain/ledger"
+	"github.com/picklock-dev/picklock/checker/facts/impact"
+	"github.com/picklock-dev/picklock/checker/history"
+)
+
+// Overdue says that the hold or the work which began with Event rested on a lease that had been received by From, and
+// went on until To, which is more than a lease later.
+const Overdue Fact = "overdue"
+
+// overdue explains an overlap whose holder has outlasted its excuse. However the rival got in, the one mistake is that
+// nothing stopped the holder.
+func (a *analysis) overdue() []Clause {
+	a.subject.find(a) // it finds the grants
+	a.clock = nil
+	limit := a.v.Overdue
+	began := a.Event(limit.Acquire)
+	i := slices.IndexFunc(a.grants, func(g *ledger.Grant) bool { return g.Op == a.Op(began) })
+	went := a.entered(Overdue, began)
+	went.From, went.To = limit.Received, a.endOfHold(began)
+	var clauses []Clause
+	if fault := a.obstruction(began.Node, limit.Lost); fault != nil {
+		clauses = append(clauses, Clause{Fact: Fault, Event: fault})
+	}
+	if i >= 0 {
+		clauses = append(clauses, a.expiryOf(a.grants[i])...)
+	}
+	if a.header.Function() == "" {
+		went.Source = a.about(Acquired, a.Op(began)).Source
+	}
+	return append(clauses, went)
+}
+
+// endOfHold is when the last claim ended of the hold that began with an event.
+func (a *analysis) endOfHold(began *history.Event) (end time.Duration) {
+	for _, hold := range a.holds {
+		if hold.Acquire == began.Index {
+			end = max(end, hold.End)
+		}
+	}
+	return end
+}
+
+// obstruction is the latest fault up to an instant that can have kept a machine from its server; nil if none can.
+func (a *analysis) obstruction(machine string, until time.Duration) *history.Event {
+	for _, i := range slices.Backward(impact.In(a.History).Reaching(machine).Until(until)) {
+		if i.Effect == impact.Obstructs {
+			return &a.History.Events[i.Position]
+		}
+	}
+	return nil
+}
+
+// expiryOf cites the first of a holder's keys or nodes that had expired at the violation.
+func (a *analysis) expiryOf(holder *ledger.Grant) []Clause {
+	for _, own := range holder.Writes {
+		if end, _ := a.Loss(own); end != nil && end.By.Kind == evidence.Expired && end.By.Time <= a.at {
+			return []Clause{a.lost(end)}
+		}
+	}
+	return nil
+}
