@@ -104,16 +104,18 @@ func TestWhatAFaultHasCost(t *testing.T) {
 			takes(rival, "c2", "9s", "deadline=9s") + at("4s", "c1", "ok", "release", "") + frees("5s", "c2")
 	}
 	const brief, long = "fault node=redis kind=loading for=200ms", "fault node=redis kind=loading for=1s"
+	// The fault has cost the lease, and the holder is to blame only for going on.
+	const overdue = Unknown
 	for name, c := range map[string]struct {
 		script string
 		want   Result
 	}{
-		"an outage until the lease ends": {overlap("attempts=1.5s-1.51s!", long, "2.5s"), Holds},
+		"an outage until the lease ends": {overlap("attempts=1.5s-1.51s!", long, "2.5s"), overdue},
 		"no attempt after a brief one":   {overlap("attempts=1.5s-1.51s!", brief, "2.5s"), Violated},
 		"a late attempt after it":        {overlap("attempts=1.5s-1.51s!,2.3s-2.31s", brief, "2.5s"), Violated},
-		"one after a later failure":      {overlap("attempts=1.8s-1.81s!,2.3s-2.31s", brief, "2.5s"), Holds},
-		"one after a slow reply":         {overlap("attempts=1.5s-2s,2.3s-2.31s", brief, "2.5s"), Holds},
-		"a request that it left hanging": {overlap("attempts=1.5s-0s!", brief, "2.5s"), Holds},
+		"one after a later failure":      {overlap("attempts=1.8s-1.81s!,2.3s-2.31s", brief, "2.5s"), overdue},
+		"one after a slow reply":         {overlap("attempts=1.5s-2s,2.3s-2.31s", brief, "2.5s"), overdue},
+		"a request that it left hanging": {overlap("attempts=1.5s-0s!", brief, "2.5s"), overdue},
 		"a pause before the lease ends":  {overlap(signals, "fault node=c1 kind=pause for=2.6s", "2s"), Violated},
 		"a pause beyond the lease":       {overlap(signals, "fault node=c1 kind=pause for=2.6s", "2.3s"), Holds},
 		"a step that explains it":        {overlap("", "lease-clock kind=clock_step wait=500ms", "1.8s"), Holds},
@@ -121,7 +123,12 @@ func TestWhatAFaultHasCost(t *testing.T) {
 		"an eviction":                    {overlap("", "lease-clock kind=evict wait=1s", "1.8s"), Holds},
 		"an eviction of other keys":      {overlap("", "lease-clock kind=evict wait=1s aside=yes", "1.8s"), Violated},
 	} {
-		if v := verdictOn(withFacts(t, c.script), MutualExclusion); v.Result != c.want {
+		v := verdictOn(withFacts(t, c.script), MutualExclusion)
+		got := v.Result
+		if got == Violated && v.Violations[0].Overdue != nil {
+			got = overdue
+		}
+		if got != c.want {
 			t.Errorf("%s: %v", name, v)
 		}
 	}

@@ -61,12 +61,10 @@ func TestExemptions(t *testing.T) {
 	cases := map[string][2]takeover{
 		"server-clock": early("clock_step"), "session-expiry": early("expire_session"), "removal": early("remove"),
 		"eviction": early("evict"), "failover": early("fail_over"), "empty-restart": early("restart"),
-		"stale-session": early("stale_session"),
-		"pause":         {{signals, pause, "11s", "14s"}, {signals, pause, "11s", "25s"}},
-		"stall":         {{signals, stall, "11s", "11.5s"}, {signals, stall, "11s", "13s"}},
-		"no-loss-signal": {
-			{"", cut + "20s", "11s", "60s"}, {"", cut + "1s;4s server info request job node=c1 command=EVAL", "14s", "60s"},
-		},
+		"stale-session":  early("stale_session"),
+		"pause":          {{signals, pause, "11s", "14s"}, {signals, pause, "11s", "25s"}},
+		"stall":          {{signals, stall, "11s", "11.5s"}, {signals, stall, "11s", "13s"}},
+		"no-loss-signal": {{"", cut + "20s", "10.95s", "11.1s"}, {"", cut + "20s", "10.95s", "11.2s"}},
 	}
 	for i, row := range exemptions {
 		if row.manner == neverGranted {
@@ -94,6 +92,31 @@ func TestExemptions(t *testing.T) {
 				t.Errorf("correct lock without the row: %v", v)
 			}
 		})
+	}
+}
+
+func TestOverdueHolder(t *testing.T) {
+	const cut = "2s fault info fault kind=cut from=c1 for=20s"
+	pause := func(at string) string { return cut + ";" + at + " fault info fault node=c1 kind=pause for=1s" }
+	for name, c := range map[string]struct {
+		fault     string
+		fenced    bool
+		isOverdue bool
+	}{
+		"partitioned":             {cut, false, true},
+		"paused within the lease": {pause("5s"), false, false},
+		"paused after it":         {pause("11.5s"), false, true},
+		"fenced":                  {cut, true, false},
+	} {
+		tl := takeover{"", c.fault, "12.6s", "60s"}.timeline(t, func(h *history.Header) {
+			if c.fenced {
+				h.Job = &history.Job{Fenced: true}
+			}
+		})
+		v := verdictOn(tl, MutualExclusion)
+		if (v.Result == Violated) != c.isOverdue || c.isOverdue && v.Violations[0].Overdue.Received != time.Second {
+			t.Errorf("%s: %v", name, v)
+		}
 	}
 }
 

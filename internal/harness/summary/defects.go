@@ -156,7 +156,7 @@ func NextStep(all []decide.Defect) string {
 
 // explainCommand leaves out the other variants of a defect's fix, and the code for the other server.
 func explainCommand(d decide.Defect) string {
-	command, server := "picklock explain "+d.Name, d.Row.Scenario.Server
+	command, server := "picklock explain "+d.Name, cmp.Or(d.Row.Scenario.Server, scenarios.RedisMachine)
 	if _, other := repair.CodeFor(d.Name, server != scenarios.ZooKeeperMachine); other != "" {
 		command += " --server " + server
 	}

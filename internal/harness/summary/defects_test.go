@@ -23,7 +23,7 @@ func TestFoldedDefectKeepsItsOwnFix(t *testing.T) {
 		defect("stuck/leaked/refreshed", head, "Second."), defect("stuck/unknown/stuck", head, repair.NoFix),
 	}, []*campaign.Row{row}, false)
 	const want = `   fix: First.
-   code: picklock explain stuck/leaked/no-ttl
+   code: picklock explain stuck/leaked/no-ttl --server redis
    also shows as stuck/leaked/crash
    also shows as stuck/leaked/refreshed
       if that remains: Second.

@@ -136,7 +136,11 @@ func checkFixIsExplained(t *testing.T, res *result) {
 	}
 	data := cause.Join(res.Timeline, res.Timeline.Header.Lock, res.Evidence)
 	v := cause.Violated{Property: res.choice.Property, Violation: res.choice.Violation}
-	for _, chosen := range repair.Observed(data.Facts(v, data.Explain(v.Violation))).Choose(res.defect) {
+	program := repair.Observed(data.Facts(v, data.Explain(v.Violation)))
+	if selector := program.Selector(res.defect); selector != "" && repair.Select(res.defect, selector) == nil {
+		t.Errorf("explain does not take the variant %s of %s", selector, res.defect)
+	}
+	for _, chosen := range program.Choose(res.defect) {
 		if !slices.ContainsFunc(listed, func(v repair.Variant) bool { return v.ID == chosen.ID }) {
 			t.Errorf("the explanation of %s lacks %s", res.defect, chosen.ID)
 		}

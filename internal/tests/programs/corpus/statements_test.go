@@ -15,6 +15,7 @@ func localGuest(name, path, twin string) *design {
 
 var (
 	abandonedPoller = localGuest("node-abandoned-poller", "node/ghost_poller.cjs", "lockRepaired")
+	misstated       = localGuest("python-sentences", "python/sentences.py", "Lock")
 	tightPoller     = localGuest("python-tight-poller", "python/tight_poll_job.py", "Repaired")
 	numericResult   = localGuest("python-numeric-result", "python/numeric_result.py", "Numbers")
 	textResult      = localGuest("python-text-result", "python/numeric_result.py", "Job")
@@ -22,6 +23,19 @@ var (
 
 // statementRows are programs of which a report easily says something false.
 var statementRows = []row{
+	{
+		design: misstated, bug: "RemovesTTL", defect: "stuck/leaked/no-ttl", blames: "confirm", says: "removed its TTL",
+		scenario: twoHolds + faults("crash c1 after GETSET"),
+	},
+	{
+		design: misstated, bug: "WritesSameValue", defect: "overlap/overwritten/acquire", blames: "take",
+		scenario: "clients: 1\nnetwork: 100µs\nprogram:\n  c1, c1/2: [wait 1ms, lock, work 10ms, unlock]\n",
+	},
+	{
+		design: misstated, bug: "MissesItsTakeover", defect: "stuck/leaked/clobbered", blames: "take",
+		says: "reports a refusal", scenario: twoHolds + faults("crash c1 in its section"),
+	},
+	{design: misstated, bug: "Spins", defect: "code/spin-loop/no-wait", blames: "take", scenario: twoHolds},
 	{
 		design: abandonedPoller, bug: "lockBroken", defect: "stuck/leaked/late-retry", blames: "poll",
 		scenario: clients(holds("0s", "520ms"), "wait 30ms, lock for 5ms, unlock, repeat 12", holds("480ms", "5ms")),
