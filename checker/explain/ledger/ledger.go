@@ -83,7 +83,7 @@ func Join[Call ~call](h *history.History, calls []Call, lock string, mutex bool,
 			if !v.Exists() {
 				continue
 			}
-			if v.rewrites() {
+			if v.rewrites(log.Function == "") {
 				v.Writer = e
 			}
 			content := [2]string{c.Key, c.After.Data}

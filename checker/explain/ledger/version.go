@@ -57,14 +57,16 @@ func isAccepted(c evidence.Command) bool {
 	return slices.Equal(c.Items, []string{"OK"}) || slices.Equal(c.Items, []string{"1"})
 }
 
-// rewrites reports whether another client has replaced the value by an equal one.
-func (v *Version) rewrites() bool {
+// rewrites reports whether another machine has replaced the value by an equal one, or another thread of a lock has.
+// A job's second call that does so has entered on the lock of the first.
+func (v *Version) rewrites(ofLock bool) bool {
 	replaces := func(c evidence.Command) bool {
 		conditional := slices.ContainsFunc(c.Args, func(arg string) bool { return strings.EqualFold(arg, "NX") })
 		return slices.Contains(replacing, Verb(c.Args)) && c.Error == "" && c.Reply != "" && c.Reply != "nil" &&
 			c.Args[1] == v.Key && !conditional
 	}
-	return v.By.IsRequest() && !SameClient(v.By, v.Writer) && slices.ContainsFunc(v.By.Commands(), replaces)
+	isOther := v.By.Client != v.Writer.Client || ofLock && !SameClient(v.By, v.Writer)
+	return v.By.IsRequest() && isOther && slices.ContainsFunc(v.By.Commands(), replaces)
 }
 
 // replacing are the commands that write a value as a whole.

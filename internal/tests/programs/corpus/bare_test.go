@@ -36,11 +36,11 @@ var bareRows = []row{
 		suite: "full-lease-faults", scenario: clients(holds("0s", "1150ms"), holds("100ms", "100ms")),
 	},
 	{
-		design: bareExtending, bug: keepsTTL, defect: "stuck/leaked/no-ttl", blames: "bareLock.try", suite: "extend-faults",
-		scenario: clients("lock, extend, work 900ms, unlock", holds("100ms", "100ms")) + crashesHolding,
+		design: bareExtending, bug: keepsTTL, defect: "stuck/leaked/no-ttl", blames: "bareLock.ifOwner",
+		suite: "extend-faults", scenario: clients("lock, extend, work 900ms, unlock", holds("100ms", "100ms")) + crashesHolding,
 	},
 	{
-		design: bareReentrant, bug: keepsTTL, defect: "stuck/leaked/no-ttl", blames: "bareLock.try",
+		design: bareReentrant, bug: keepsTTL, defect: "stuck/leaked/no-ttl", blames: "bareLock.ifOwner",
 		suite:    "reentry-faults",
 		scenario: clients("lock, lock, work 900ms, unlock, unlock", holds("100ms", "100ms")) + crashesHolding,
 	},
@@ -72,7 +72,7 @@ var bareRows = []row{
 	},
 
 	{
-		design: renewedDeadline, bug: keepsTTL, defect: "stuck/leaked/no-ttl", blames: "bareLock.try", suite: "crash",
+		design: renewedDeadline, bug: keepsTTL, defect: "stuck/leaked/no-ttl", blames: "bareLock.ifOwner", suite: "crash",
 		scenario: waitsForHolder + crashesHolding,
 	},
 	{

@@ -136,7 +136,9 @@ func (res *result) endsLeaseWithLastSession() bool {
 // otherWarnings lists those that a run of the correct lock must not have raised.
 func (r row) otherWarnings(res *result) []scenarios.Warning {
 	return slices.DeleteFunc(strictWarnings(), func(w scenarios.Warning) bool {
-		return !r.design.quiet || w == r.warning || res.warning(w) == ""
+		// The designs on ZooKeeper that tell their holder nothing are meant to.
+		isMeant := w == scenarios.UnknownDeadline && strings.Contains(res.warning(w), "session")
+		return !r.design.quiet || isMeant || w == r.warning || res.warning(w) == ""
 	})
 }
 
@@ -148,7 +150,7 @@ func strictWarnings() []scenarios.Warning {
 	return all
 }
 
-// passes tolerates leaked goroutines, as picklock.Test does.
+// passes leaves leaked goroutines to checkLeaks.
 func (res *result) passes() bool { return !res.violated && res.crash == nil }
 
 // details is the story, with the events if it has no counterexample.

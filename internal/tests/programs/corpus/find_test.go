@@ -185,6 +185,9 @@ func (r row) checkTwinInSuite(t *testing.T, twin *testedLock) {
 	}
 	for _, w := range unwanted {
 		if shown := row.Showing(w); w != "" && shown.Seeds > 0 {
+			if w == scenarios.UnknownDeadline && row.Scenario.Server == scenarios.ZooKeeperMachine {
+				continue // see otherWarnings
+			}
 			t.Errorf("the twin raises the warning %s in %s: %v", w, r.suite, shown.First[0])
 		}
 	}

@@ -74,7 +74,7 @@ var handlerRows = []row{
 	},
 	{
 		design: orderHandler, bug: "keeps the key for ever", step: "pay/winner/work/crash",
-		defect: "stuck/leaked/no-ttl", blames: "shop.locked",
+		defect: "stuck/leaked/no-ttl", blames: "shop.order.func2",
 	},
 	{
 		design: transferHandler, bug: "locks in the order of its inputs",

@@ -50,7 +50,7 @@ var overdueRows = []row{
 	{
 		design: jobDesign("job-whole-lease", (*billing).skip, func(j *picklock.Job) { j.Longest = jobLease * 95 / 100 }),
 		label:  "late grant", limitation: "no-loss-signal",
-		scenario: clients("run 950ms", "wait 1020ms, run 100ms") + faults("delay reply to SET of c1 by 150ms"),
+		scenario: clients("run 950ms", "wait 1020ms, run 100ms") + faults("delay reply to acquire of c1 by 150ms"),
 	},
 	{
 		design: renewJob, label: "partitioned and paused", limitation: "no-loss-signal",

@@ -25,7 +25,7 @@ var (
 var statementRows = []row{
 	{
 		design: misstated, bug: "RemovesTTL", defect: "stuck/leaked/no-ttl", blames: "confirm", says: "removed its TTL",
-		scenario: twoHolds + faults("crash c1 after GETSET"),
+		scenario: twoHolds + faults("crash c1 after request #2 of acquire of c1"),
 	},
 	{
 		design: misstated, bug: "WritesSameValue", defect: "overlap/overwritten/acquire", blames: "take",
