@@ -50,7 +50,8 @@ var overdueRows = []row{
 	{
 		design: jobDesign("job-whole-lease", (*billing).skip, func(j *picklock.Job) { j.Longest = jobLease * 95 / 100 }),
 		label:  "late grant", limitation: "no-loss-signal",
-		scenario: clients("run 950ms", "wait 1020ms, run 100ms") + faults("delay reply to acquire of c1 by 150ms"),
+		scenario: clients("run 950ms", "wait 1020ms, run 100ms") +
+			faults("delay reply to acquire of c1 by 150ms", "cut c1-redis for 2s silent in section of c1"),
 	},
 	{
 		design: renewJob, label: "partitioned and paused", limitation: "no-loss-signal",
