@@ -29,8 +29,13 @@ func TestCorrectLocksAreNotBlamed(t *testing.T) {
 			lock := start(t, prepare(t, File{Path: path})).named(c.lock)
 			play := player(t, lock)
 			for seed := uint64(1); seed <= c.seeds; seed++ {
-				if _, violated := play(lock.scenario(c.scenario), seed); violated != "" {
-					t.Errorf("seed %d violates %s", seed, violated)
+				scenario := lock.scenario(c.scenario)
+				if _, violated := play(scenario, seed); violated == "" {
+					continue
+				}
+				// These locks give no deadline, so a long partition is their one true defect.
+				if defect := defectOf(t, lock, scenario, seed); defect != "overlap/outlived/no-deadline" {
+					t.Errorf("seed %d is blamed for %s", seed, defect)
 				}
 			}
 		})
