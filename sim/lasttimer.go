@@ -11,8 +11,8 @@ import (
 type lastTimerKey struct{}
 
 // SetLastTimer lets a program that keeps its own timers answer Process.LastTimer. last returns the span until the last
-// of them that is due within a span and belongs to no routine, or 0.
-func (p Proxy) SetLastTimer(last func(within time.Duration) time.Duration) {
+// of them that is due within a span, or 0.
+func (p Proxy) SetLastTimer(last func(within time.Duration, withRoutines bool) time.Duration) {
 	p.locals.Store(lastTimerKey{}, last)
 }
 
@@ -29,11 +29,11 @@ func (p *Process) NoteCall() {
 	}
 }
 
-// LastTimer is the simulated time of the process's last timer that is due within a span and belongs to no routine, or
-// the present time if it has none. It must be called on the engine's goroutine.
-func (p *Process) LastTimer(within time.Duration) time.Duration {
+// LastTimer is the simulated time of the process's last timer that is due within a span, or the present time if it has
+// none. It must be called on the engine's goroutine.
+func (p *Process) LastTimer(within time.Duration, withRoutines bool) time.Duration {
 	if last, set := p.locals.Load(lastTimerKey{}); set {
-		return p.node.TrueTime(last.(func(time.Duration) time.Duration)(within))
+		return p.node.TrueTime(last.(func(time.Duration, bool) time.Duration)(within, withRoutines))
 	}
 	w := p.node.world
 	now := w.Now()
@@ -42,7 +42,7 @@ func (p *Process) LastTimer(within time.Duration) time.Duration {
 	last := now
 	for _, t := range p.active {
 		isRoutine := t.purpose == nil && slices.Contains(p.routines, t.span)
-		if at := time.Duration(t.at); at <= now+within && !isRoutine {
+		if at := time.Duration(t.at); at <= now+within && (withRoutines || !isRoutine) {
 			last = max(last, at)
 		}
 	}

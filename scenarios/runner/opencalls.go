@@ -20,6 +20,9 @@ const (
 	openCallEvents   = 20_000
 	// routineEvents are enough for a round of each routine, so that they include a moment between two rounds.
 	routineEvents = 200
+	// A call may be waiting for a routine that is due within roundHorizon. roundEvents pay for the time until then.
+	roundHorizon = time.Hour
+	roundEvents  = 80_000
 )
 
 // openCall is a call that had not returned at the end of the workload.
@@ -29,6 +32,8 @@ type openCall struct {
 	by *client
 	// lastTimer is when the last timer fires that its process had, beside its routines, once the call was overdue.
 	lastTimer time.Duration
+	// served is when it would have returned if it were waiting for a routine, such as the next flush of a buffer.
+	served time.Duration
 	// silences counts the searches that have found a moment at which nothing worked for it.
 	silences int
 }
@@ -54,6 +59,9 @@ func (r *run) awaitOpenCalls() {
 	r.seal()
 	start := r.world.Now()
 	patience := max(openCallPatience, 2*start)
+	for i, call := range open {
+		open[i].served = call.by.process.LastTimer(roundHorizon, true) + openCallSilence
+	}
 	// A call that is silent at two distant moments has not merely been between two of its own timers.
 	searches := []int{lastEvent - openCallEvents/2, lastEvent}
 	for _, event := range searches {
@@ -71,7 +79,7 @@ func (r *run) awaitOpenCalls() {
 		}
 		r.recording.overdue = append(r.recording.overdue, warning.OverdueCall{Call: call.Index, Waited: waited})
 		if waited >= patience {
-			call.lastTimer = call.by.process.LastTimer(openCallHorizon)
+			call.lastTimer = call.by.process.LastTimer(openCallHorizon, false)
 			suspects = append(suspects, call)
 		} else if waited >= openCallSilence && call.silences == len(searches) {
 			suspects = append(suspects, call)
@@ -80,12 +88,16 @@ func (r *run) awaitOpenCalls() {
 	r.world.RunUntil(r.world.Now()+openCallHorizon, func() bool {
 		return broken() || r.runaway.allSteps > lastEvent || !slices.ContainsFunc(suspects, openCall.IsUnderWay)
 	})
-	if broken() {
-		return
-	}
 	for _, call := range suspects {
-		mayBeAsleep := call.lastTimer > r.world.Now()
-		if call.IsUnderWay() && !call.by.calls.Dead && !mayBeAsleep {
+		if call.lastTimer > r.world.Now() { // it may be asleep
+			continue
+		}
+		if call.served > r.world.Now() {
+			r.world.RunUntil(call.served, func() bool {
+				return broken() || r.runaway.allSteps > lastEvent+roundEvents || !call.IsUnderWay()
+			})
+		}
+		if !broken() && call.IsUnderWay() && !call.by.calls.Dead && call.served <= r.world.Now() {
 			r.recorder.history.Events[call.Index-1].Endless = true
 			r.recorder.history.Header.Checks.OpenFor = waited
 		}
@@ -101,7 +113,10 @@ func (r *run) seekSilence(open []openCall, until time.Duration, stop func() bool
 			return true
 		}
 		for i, call := range open {
-			if !silent[i] && !call.by.node.AwaitsReply() && call.by.process.LastTimer(openCallHorizon) <= r.world.Now() {
+			if silent[i] || call.by.node.AwaitsReply() {
+				continue
+			}
+			if call.by.process.LastTimer(openCallHorizon, false) <= r.world.Now() {
 				silent[i] = true
 				open[i].silences++
 			}

@@ -310,7 +310,7 @@ func (m *machine) nextTimer(after, before time.Duration) time.Duration {
 }
 
 // lastTimer is for sim.Proxy.SetLastTimer. Like nextTimer, it reads no clock.
-func (m *machine) lastTimer(within time.Duration) time.Duration {
+func (m *machine) lastTimer(within time.Duration, withRoutines bool) time.Duration {
 	m.guest.mutex.Lock()
 	defer m.guest.mutex.Unlock()
 	if m.exited.Load() {
@@ -318,6 +318,9 @@ func (m *machine) lastTimer(within time.Duration) time.Duration {
 	}
 	now := m.process.Node().Monotonic() + m.uptime
 	query := newEvent("timers", (now + within).Microseconds(), "new")
+	if withRoutines {
+		query = newEvent("timers", (now + within).Microseconds())
+	}
 	actions, _ := m.guest.process.step(m.last, query) // an error recurs
 	i := slices.IndexFunc(actions, func(a action) bool { return a.verb == "latest" })
 	if i < 0 {

@@ -68,6 +68,7 @@ var overdueRows = []row{
 	{design: nodeWaits, bug: "jobHangs", scenario: afterFailedWork, defect: "stuck/open/silent", blames: "report"},
 	{design: javaWaits, bug: "Hangs", scenario: afterFailedWork, defect: "stuck/open/silent", blames: "Overdue.run"},
 	onlySlow(besideRoutines, "awaits a worker"),
+	onlySlow(pythonWaits, "AwaitsRoutine"),
 	onlySlow(pythonWaits, "AwaitsPool"),
 	onlySlow(pythonWaits, "AwaitsWorker"),
 	onlySlow(asyncWaits, "AwaitsWorker"),

@@ -23,12 +23,18 @@ class Job:
         self.pool = ThreadPoolExecutor(1)
         self.pool.submit(int)
         self.requests: queue.Queue[Any] = queue.Queue()
-        for routine in (lambda: self.tick(0.02), lambda: self.tick(86400), self.serve):
+        self.flushed = threading.Event()
+        for routine in (lambda: self.tick(0.02), self.flush, self.serve):
             threading.Thread(target=routine, daemon=True).start()
 
     def tick(self, period: float) -> None:
         while True:
             time.sleep(period)
+
+    def flush(self) -> None:
+        while True:
+            time.sleep(600)
+            self.flushed.set()
 
     def serve(self) -> None:
         while True:
@@ -56,6 +62,11 @@ class Job:
 class Hangs(Job):
     def wait(self) -> None:
         threading.Event().wait()
+
+
+class AwaitsRoutine(Job):
+    def wait(self) -> None:
+        self.flushed.wait()
 
 
 class AwaitsPool(Job):
