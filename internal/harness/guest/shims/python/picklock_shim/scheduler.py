@@ -104,6 +104,7 @@ class Task:
         self.waits_for = 0  # the purpose of that wait
         self.done = self.preemptible = False
         self.kills = self.empty_waits = self.polls = 0
+        self.variables: list[object] = []  # of a loop that polls an Event
         self.readings, self.polled = 0, 0.0  # of the clock since its last wait, and the seconds that those have taken
         self.carrier = _idle_carriers.pop() if _idle_carriers else _Carrier()
         machine.tasks.append(self)
