@@ -149,7 +149,7 @@ func TestStoppedSearchKeepsItsBound(t *testing.T) {
 }
 
 func TestIdleFaultIsNamed(t *testing.T) {
-	for command, want := range map[string]int{"SET": 0, "SETNX": 1} {
+	for command, want := range map[string]int{"SET": 0, "GETSET": 1} {
 		x := supplied(t, retries+"faults: crash c2 on c2 after "+command, func(*timed, bool) bool { return false })
 		x.Bound = new(0)
 		if r := run(t, x); len(r.Idle) != want {
