@@ -86,7 +86,7 @@ func replyTo(w *ownership.Write, attempts []history.Attempt, by time.Duration) t
 }
 
 // lastHeardInSession is the latest time before a step at which a reply can have renewed a session that then expired.
-// Pings are not on record. The server had got the last one a timeout before the expiry, and a fault can delay its reply.
+// Pings are not on record. The server got the last one a timeout before the expiry, and a fault can delay its reply.
 func (tl *Timeline) lastHeardInSession(r *reliance, expired lease, attempts []history.Attempt) time.Duration {
 	heard := expired.Sent
 	for _, i := range tl.impactsOn(r.client).Until(expired.Lapse) {

@@ -26,7 +26,8 @@ func (w wording) ofFlaws() string {
 		if w.Log.Function != "" {
 			activity = "worked"
 		}
-		return w.say("%s %s until %s on a lease that it had received by %s", w.thread(), activity, w.To, w.From)
+		return w.say("%s %s until %s, more than a lease after the grant or renewal on which it began, at %s",
+			w.thread(), activity, w.To, w.From)
 	case cause.NoDeadline:
 		return w.say("%s had stated no deadline", event)
 	case cause.Token:

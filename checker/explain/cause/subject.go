@@ -45,7 +45,7 @@ var jobAbouts, loopAbouts = applicationAbouts(subject.Job), applicationAbouts(su
 func applicationAbouts(s *subject.Subject) map[string]string {
 	return map[string]string{
 		"code/panic/other":               "the " + s.Name + " fails with an error that nothing handles",
-		"overlap/outlived/no-deadline":   "nothing stops the work when a fault has let its lease run out",
+		"overlap/outlived/no-deadline":   "the work goes on although a fault has let its lease run out",
 		"code/failed/exit":               "the " + s.Name + " exits its process",
 		"stuck/leaked/renewed":           "renewal keeps or recreates the key after the " + s.Name + " is done with it",
 		"stuck/deadlock/key-order":       "two calls each have a lock that the other waits for",

@@ -6,7 +6,7 @@ const lostWithoutReply = "It is also lost once no renewal has succeeded for near
 const (
 	oneLeaseLater = "one lease after the last successful acquire or renewal was sent, less a margin for drift, such " +
 		"as 1 % of the lease."
-	orFence = "Or have the store check a fencing token, and declare {Fenced}."
+	orFence = "Or have the store check a fencing token, and declare {Fenced} with an invariant."
 )
 
 // leaseRepairs are about how long the lock lasts.
