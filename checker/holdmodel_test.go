@@ -24,7 +24,8 @@ func TestPorcupineAlone(t *testing.T) {
 		t.Error("Porcupine finds no conflict")
 	}
 	var page strings.Builder
-	if _, err := WritePage(&page, tl, Options{}, "job"); err != nil || !strings.Contains(page.String(), "held by c") {
+	_, err = WritePage(&page, tl, Options{}, Violation{Key: "job"})
+	if err != nil || !strings.Contains(page.String(), "held by c") {
 		t.Errorf("Porcupine's page names no holder: %v", err)
 	}
 }

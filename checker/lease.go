@@ -27,7 +27,7 @@ func (tl *Timeline) judgeEarly(options Options, f *findings) Verdict {
 	}
 	switch {
 	case leases == 0 && !options.Guarantees.Leased:
-		return skipped("the lock has no lease")
+		return tl.withoutLeaseGuarantee()
 	case leases == 0:
 		return unknown("it is unknown how long the leases of %s are", tl.lockNames())
 	case ended == 0:
@@ -174,7 +174,7 @@ func (tl *Timeline) judgeUse(options Options, f *findings) Verdict {
 	}
 	switch {
 	case judged == 0 && !options.Guarantees.Leased:
-		return skipped("the lock has no lease")
+		return tl.withoutLeaseGuarantee()
 	case len(tl.writes) == 0:
 		return unknown("no write reached a resource")
 	case judged == 0:
@@ -239,4 +239,11 @@ func (tl *Timeline) leaseOf(log *lockLog, c *claim, sent instant) (over time.Dur
 		return tl.Events[t.to].Time, t.to
 	}
 	return 0, none
+}
+
+func (tl *Timeline) withoutLeaseGuarantee() Verdict {
+	if tl.Header.Lease > 0 {
+		return skipped("the lock guarantees nothing about its lease")
+	}
+	return skipped("the lock has no lease")
 }

@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"io"
@@ -244,15 +243,16 @@ func (m Model) WritePage(w io.Writer, tl *Timeline, options Options, lock string
 	}
 	m = m.forHistory(tl, options)
 	spec, operations, exhausted := m.history(tl.phrase(log, options, tl.explainedRefusals())).Porcupine(last)
+	caption := porcupinepage.Caption{Rows: porcupinepage.NameRows(operations, tl.rowOfStep), Blamed: -1}
 	result, info := porcupine.CheckOperationsVerbose(spec.ToModel(), operations, 0)
 	if exhausted() && result != porcupine.Ok {
 		return false, fmt.Errorf("%q has too many concurrent or unfinished calls to draw", lock)
 	}
 	spec.DescribeOperation = func(input, _ any) string { return tl.describe(input.(*linearizability.Step)) }
 	spec.DescribeState = func(state any) string { return m.describe(tl, state.(model.State)) }
-	var drawn bytes.Buffer
-	if err := porcupine.Visualize(spec.ToModel(), info, &drawn); err != nil {
-		return false, err
+	caption.Headline = fmt.Sprintf("These calls on %s are linearizable.", lock)
+	if result != porcupine.Ok {
+		caption.Headline = fmt.Sprintf("These calls on %s are not linearizable.", lock)
 	}
-	return complete, porcupinepage.Write(w, drawn.Bytes())
+	return complete, porcupinepage.Write(w, spec.ToModel(), info, caption)
 }

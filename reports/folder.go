@@ -14,6 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/explain/repair"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/checker/porcupinepage"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/reports/page"
 	"github.com/picklock-dev/picklock/reports/spacetime"
@@ -54,6 +55,10 @@ type Run struct {
 	Visualization     func(io.Writer) error
 	// Evidence is that of a fully traced run, and nil otherwise.
 	Evidence *evidence.Log
+	// ShrunkFrom is the seed in which the violation of a shrunk run was found; nil for any other run.
+	ShrunkFrom *uint64
+	// Origin is for WriteFolder. A draft gets it from Publish.
+	Origin Origin
 	// Plots makes the folder of the run's plots; nil = there are none. The command uses chart.WritePlots.
 	Plots func(dir string, run *Run) error
 }
@@ -124,13 +129,20 @@ func Draft(dir string, run Run) error {
 	if unread != nil {
 		page.Notices = append(page.Notices, "The trace could not be read: "+unread.Error()+".")
 	}
+	page.Seed = fmt.Sprint("Seed ", run.Timeline.Header.Seed)
+	if run.ShrunkFrom != nil {
+		page.Seed = fmt.Sprint("Shrunk from seed ", *run.ShrunkFrom)
+	}
+	hasSearch := f.writeSearch(&run)
+	if hasSearch {
+		page.Links = []spacetime.Link{{Address: searchFile, Text: "Porcupine's page"}}
+	}
 	f.write(pageFile, true, page.WriteHTML)
 	if run.Story != nil {
 		f.write(storyFile, true, disk.Text(run.Story.String()))
 		f.write(diagramFile, true, disk.Text(page.Mermaid()))
 		f.write(sequenceFile, true, disk.Text(page.Sequence()))
 	}
-	f.writeSearch(&run)
 	f.err = cmp.Or(f.err, disk.Plain(os.Mkdir(filepath.Join(dir, dataFolder), 0o777)))
 	for _, d := range datasets {
 		name := filepath.Join(dataFolder, d.name+".csv")
@@ -155,18 +167,27 @@ func (run *Run) page(trace []spacetime.Entry) *spacetime.Page {
 }
 
 // writeSearch writes Porcupine's page of the first lock whose answers fit no order, if there is one.
-func (f *filler) writeSearch(run *Run) {
+func (f *filler) writeSearch(run *Run) (written bool) {
+	var page bytes.Buffer
+	err := run.drawSearch(&page)
+	if err != nil {
+		f.err = cmp.Or(f.err, fmt.Errorf("%s: %w", searchFile, err))
+	}
+	linked := porcupinepage.WithLink(page.Bytes(), pageFile, "Back to the counterexample")
+	f.write(searchFile, page.Len() > 0, disk.Text(string(linked)))
+	return page.Len() > 0
+}
+
+// drawSearch writes nothing if there is no such page.
+func (run *Run) drawSearch(w io.Writer) error {
 	if run.Visualization != nil {
-		f.write(searchFile, true, run.Visualization)
-		return
+		return run.Visualization(w)
 	}
 	for _, v := range run.Verdicts {
-		if v.Property != checker.Linearizability || len(v.Violations) == 0 {
-			continue
+		if v.Property == checker.Linearizability && len(v.Violations) > 0 {
+			_, err := checker.WritePage(w, run.Timeline, run.Judging, v.Violations[0])
+			return err
 		}
-		var page bytes.Buffer
-		written, err := checker.WritePage(&page, run.Timeline, run.Judging, v.Violations[0].Key)
-		f.err = cmp.Or(f.err, err)
-		f.write(searchFile, written, disk.Text(page.String()))
 	}
+	return nil
 }

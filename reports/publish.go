@@ -48,7 +48,7 @@ func WriteFolder(dir string, run Run) error {
 		err = Draft(draft, run)
 	}
 	if err == nil {
-		err = Publish(draft, dir)
+		err = Publish(draft, dir, run.Origin)
 	}
 	if err != nil {
 		return fmt.Errorf("cannot write the run's directory %s: %w", dir, err)
@@ -57,8 +57,11 @@ func WriteFolder(dir string, run Run) error {
 }
 
 // Publish moves a run from the directory that Draft has filled to its place.
-func Publish(draft, dir string) error {
+func Publish(draft, dir string, origin Origin) error {
 	err := Replaceable(dir)
+	if err == nil {
+		err = origin.addTo(draft, dir)
+	}
 	if err != nil {
 		return err
 	}

@@ -96,6 +96,9 @@ func CheckWithLateService(h *history.History) Report {
 	return report
 }
 
+// History is the one that was checked.
+func (r *Report) History() *history.History { return r.history }
+
 // Find returns the anomaly of a kind, or nil.
 func (r *Report) Find(kind Kind) *Anomaly {
 	i := slices.IndexFunc(r.Anomalies, func(a Anomaly) bool { return a.Kind == kind })

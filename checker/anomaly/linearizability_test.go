@@ -95,7 +95,7 @@ func TestVisualizeShowsTheViolatedModel(t *testing.T) {
 	for second, showsLease := range map[time.Duration]bool{20: true, 120: false} {
 		var page strings.Builder
 		report := Check(&leased().lock(10, 1).lock(second, 2).History)
-		err := report.Visualize(&page)
+		err := visualize(&report, &page)
 		if err != nil || strings.Contains(page.String(), "held by ; ") != showsLease ||
 			!strings.Contains(page.String(), `"Tag":"server"`) {
 			t.Errorf("a second grant at %d: the page has the wrong model or no expiry, or %v", second, err)

@@ -110,7 +110,7 @@ func TestThousandWaiters(t *testing.T) {
 		if _, found := report.ExpiryIn(*overlap); !found {
 			t.Errorf("%s: no expiry decides", name)
 		}
-		if err := report.Visualize(new(strings.Builder)); err != nil {
+		if err := visualize(&report, new(strings.Builder)); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -129,7 +129,7 @@ func TestThousandReaders(t *testing.T) {
 	if overlap := report.Find(Overlap); overlap == nil || len(overlap.Events) != readers+1 {
 		t.Fatal("the writer does not overlap all readers")
 	}
-	if err := report.Visualize(new(strings.Builder)); err != nil {
+	if err := visualize(&report, new(strings.Builder)); err != nil {
 		t.Error(err)
 	}
 }

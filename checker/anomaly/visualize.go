@@ -10,28 +10,32 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/internal/bounded"
+	"github.com/picklock-dev/picklock/checker/porcupinepage"
 )
 
 // Visualize writes Porcupine's page of an overlap, up to its grant. The model is the lock whose holds can expire if the
 // history is not linearizable, and otherwise that of mutual exclusion. A row for the server has the deciding expiry.
-func (r *Report) Visualize(w io.Writer) error {
+// name gives the client of a grant.
+func (r *Report) Visualize(w io.Writer, caption porcupinepage.Caption, name func(history.Event) string) error {
 	model, operations, overlap := r.shownOverlap()
 	if overlap == nil {
 		return errors.New("the history has no overlap")
 	}
-	model.DescribeOperation = func(input, _ any) string { return input.(operation).String() }
+	model.DescribeOperation = func(input, _ any) string { return input.(operation).describe(name) }
 	model.DescribeState = describeState
 
-	var processes []int
-	for _, o := range operations {
-		processes = append(processes, o.Input.(operation).hold.grant.Process)
-	}
-	slices.Sort(processes)
-	processes = slices.Compact(processes)
 	for i := range operations {
-		operations[i].ClientId = slices.Index(processes, operations[i].Input.(operation).hold.grant.Process)
+		op := operations[i].Input.(operation)
+		operations[i].ClientId = op.hold.grant.Process
+		if !op.release && op.hold.grant.Index == overlap.LastGrant().Index {
+			caption.Blamed = i
+		}
 	}
+	caption.Rows = porcupinepage.NameRows(operations, func(o porcupine.Operation) string {
+		return name(*o.Input.(operation).hold.grant)
+	})
 	result, info := bounded.Explain(model, operations)
 	if result != porcupine.Illegal {
 		return errors.New("the overlap has too many holders to draw")
@@ -39,7 +43,7 @@ func (r *Report) Visualize(w io.Writer) error {
 	if expiry, found := r.ExpiryIn(*overlap); found {
 		info.AddAnnotations([]porcupine.Annotation{r.annotationOf(expiry)})
 	}
-	return porcupine.Visualize(model, info, w)
+	return porcupinepage.Write(w, model, info, caption)
 }
 
 // shownOverlap returns the model that an overlap violates, and the operations that show it.
@@ -93,7 +97,7 @@ func (x Expiry) String() string {
 	return text
 }
 
-func (op operation) String() string {
+func (op operation) describe(name func(history.Event) string) string {
 	what, when := "is granted the lock", op.hold.grant.Time
 	if op.release {
 		what, when = "stops holding", op.hold.end.time
@@ -101,7 +105,7 @@ func (op operation) String() string {
 	if op.release && op.hold.crashed {
 		what = "crashes"
 	}
-	return fmt.Sprintf("%s %s at %.3f s", op.hold.grant.Node, what, when.Seconds())
+	return fmt.Sprintf("%s %s at %.3f s", name(*op.hold.grant), what, when.Seconds())
 }
 
 func describeState(state any) string {

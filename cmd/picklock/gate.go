@@ -26,7 +26,7 @@ func (r *reporter) options(cmd *cobra.Command, c *campaign.Campaign, bar *save.P
 		Campaign: *c, Locks: r.in.Described(), Rule: gate.AsRecorded, PlainBuild: r.in.Pkg != nil && !r.in.Pkg.Clocks,
 		Records: r.records, WriteBaseline: r.newBaseline, ShrinkBudget: r.shrinkBudget, SaveMinor: true,
 		Out: r.out, FirstSeen: r.shard.Folder(r.out),
-		Store: &store{out: r.out, keeping: r.keeping, errOut: cmd.ErrOrStderr()},
+		Store: &store{in: r.in, out: r.out, keeping: r.keeping, errOut: cmd.ErrOrStderr()},
 		Rerun: r.rerun, Timed: r.verbose, Columns: save.TerminalWidth(cmd.OutOrStdout()),
 		Console: console{cmd.ErrOrStderr(), bar},
 	}
@@ -110,7 +110,9 @@ func (r *reporter) rerun(row *campaign.Row, reason campaign.Reason) string {
 		words[0] = "hunt"
 	}
 	words = append(words, "--impl", in.Written(row.Implementation, row.Scenario), "--seeds", reason.Seeds.String())
-	if violated {
+	if violated && reason.Mechanism != "" {
+		words = append(words, "--find", reason.Mechanism, "--strategy", row.Strategy)
+	} else if violated {
 		words = append(words, "--property", string(reason.Property), "--strategy", row.Strategy)
 	} else if reason.Kind == campaign.KindWarning && len(reason.Defects) > 0 { // otherwise the command would pass
 		words = append(words, "--strict", strings.Join(reason.Defects, ","))

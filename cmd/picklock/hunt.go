@@ -319,7 +319,11 @@ func (h *huntCommand) report(cmd *cobra.Command, c *campaign.Campaign, row *camp
 func (h *huntCommand) explain(cmd *cobra.Command, place string, found artifact.Finding) error {
 	folder := cmp.Or(h.folder, filepath.Join(h.runs, place))
 	run := found.Run()
-	err := save.WriteRun(folder, run)
+	indexed := h.runs
+	if h.folder != "" {
+		indexed = ""
+	}
+	err := save.WriteRun(folder, run, originOf(h.flags.In, folder, indexed))
 	if err == nil && h.folder == "" {
 		err = save.Publish(h.runs, place)
 	}
@@ -330,7 +334,7 @@ func (h *huntCommand) explain(cmd *cobra.Command, place string, found artifact.F
 		writeCounterexample(h.flags.In, cmd.OutOrStdout(), run, folder)
 		return cli.Exit(cli.ExitViolation)
 	}
-	return h.shrinking.shrink(cmd, found.Shrink(), folder, filepath.Join(folder, cli.ShrunkFolder))
+	return h.shrinking.shrink(cmd, found.Shrink(), folder, filepath.Join(folder, cli.ShrunkFolder), indexed)
 }
 
 // writeCounterexample prints a saved run's counterexample and where its files are.
@@ -338,6 +342,6 @@ func writeCounterexample(in *source.LockSource, out io.Writer, run reports.Run, 
 	s := artifact.WithVerdicts(*run.Story, run.Timeline.History, false)
 	fmt.Fprintf(out, "\n%s\n", s.Wrapped(save.TerminalWidth(out)))
 	cli.WriteLine(out, "written to ", folder)
-	cli.WriteLine(out, "report: ", filepath.Join(folder, cli.ReportFile))
+	writePagePaths(out, folder)
 	fmt.Fprintf(out, "run it again with: %s\n", in.Again("replay", folder))
 }

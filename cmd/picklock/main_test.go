@@ -92,6 +92,7 @@ func runScripts(t *testing.T, isRelease func() bool) {
 			"freeport":  freePort,
 			"await":     await,
 			"tame":      tame,
+			"runpage":   runPage,
 		},
 		Setup: func(env *testscript.Env) error {
 			// One worker, however many processors the machine has, unless a script says otherwise.

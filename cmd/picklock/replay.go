@@ -126,10 +126,11 @@ func (r *replayCommand) keep(out io.Writer, setup runner.Setup, outcome *runner.
 	if setup.Scenario.AsDeployed {
 		artifact.AsInTable(&run, setup, outcome)
 	}
-	if err := save.WriteRun(r.out, run); err != nil {
+	if err := save.WriteRun(r.out, run, originOf(r.in, r.out, "")); err != nil {
 		return cli.Internal(err)
 	}
 	cli.WriteLine(out, "written to ", r.out)
+	writePagePaths(out, r.out)
 	return nil
 }
 

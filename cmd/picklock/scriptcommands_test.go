@@ -2,9 +2,11 @@ package main
 
 import (
 	"fmt"
+	"html"
 	"io"
 	"net"
 	"os"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -50,4 +52,15 @@ func await(ts *testscript.TestScript, _ bool, args []string) {
 	if _, err := io.ReadFull(conn, reply); err != nil || string(reply) != args[2] {
 		ts.Fatalf("%s: got %q, %v; want %q", args[1], reply, err, args[2])
 	}
+}
+
+var commandOfPage = regexp.MustCompile(`(?:<code id="command"[^>]*>|<p id="origin".*?<code>)(.*?)</code>`)
+
+// runPage runs the command that a page shows, whatever its exit code.
+func runPage(ts *testscript.TestScript, _ bool, args []string) {
+	found := commandOfPage.FindStringSubmatch(ts.ReadFile(args[0]))
+	if found == nil {
+		ts.Fatalf("%s shows no command", args[0])
+	}
+	ts.Logf("%s: %v", found[1], ts.Exec("sh", "-c", html.UnescapeString(found[1])))
 }

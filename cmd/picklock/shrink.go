@@ -72,7 +72,7 @@ func (r *replayCommand) shrinkReplay(cmd *cobra.Command, name string) error {
 	if played.OtherPattern {
 		shrink.Wanted = played.Choice.Wanted()
 	}
-	return r.shrinking.shrink(cmd, shrink, name, out)
+	return r.shrinking.shrink(cmd, shrink, name, out, "")
 }
 
 // sameFolder reports whether two names mean one folder that is there.
@@ -86,7 +86,7 @@ func sameFolder(a, b string) bool {
 }
 
 // shrink shrinks the run that has this name, within the budget, writes the folder of what is left and explains it.
-func (f *shrinkFlags) shrink(cmd *cobra.Command, shrink *search.Shrink, name, folder string) error {
+func (f *shrinkFlags) shrink(cmd *cobra.Command, shrink *search.Shrink, name, folder, indexed string) error {
 	spent, cancel := context.WithTimeout(cmd.Context(), f.budget)
 	defer cancel()
 	shrink.Enough, shrink.Runs = spent.Done(), f.runs
@@ -102,7 +102,8 @@ func (f *shrinkFlags) shrink(cmd *cobra.Command, shrink *search.Shrink, name, fo
 		return cli.Internal(fmt.Errorf("%s could not be shrunk: %w", name, err))
 	}
 	run := artifact.Shrunk(shrunk)
-	if err := save.WriteRun(folder, run); err != nil {
+	run.ShrunkFrom = new(shrink.Setup.Seed)
+	if err := save.WriteRun(folder, run, originOf(f.in, folder, indexed)); err != nil {
 		return cli.Internal(err)
 	}
 	more := ""

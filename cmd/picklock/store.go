@@ -13,6 +13,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
@@ -28,6 +29,7 @@ const mostKept = 5
 
 // store writes the directories of a gate's runs, with their plots.
 type store struct {
+	in      *source.LockSource
 	out     string
 	keeping string // the value of --keep
 	errOut  io.Writer
@@ -144,13 +146,19 @@ func (s *store) keepRun(
 	if err != nil {
 		return nil, err
 	}
-	story, err := save.KeepOutcome(filepath.Join(s.out, place), setup, outcome, property)
+	run := save.RunOf(setup, outcome, property)
+	err = s.write(place, run)
 	if err != nil {
 		return nil, err
-	} else if story == nil && property != "" {
+	} else if run.Story == nil && property != "" {
 		return nil, fmt.Errorf("%s was not violated when the seed was rerun", property)
 	}
-	return summary.NewSavedRun(s.out, place, seed, outcome.Plan, story), nil
+	return summary.NewSavedRun(s.out, place, seed, outcome.Plan, run.Story), nil
+}
+
+func (s *store) write(place string, run reports.Run) error {
+	folder := filepath.Join(s.out, place)
+	return save.WriteRun(folder, run, originOf(s.in, folder, s.out))
 }
 
 // SaveCounterexample writes a seed as it was found, unless the row's violation is there already, and the shrunk run
@@ -160,11 +168,11 @@ func (s *store) SaveCounterexample(c *summary.Counterexample, run reports.Run) (
 	if violation := s.violations[c.Row]; c.Shrunk == nil || violation == nil || violation.Seed != c.Seed {
 		found := c.Found.Run()
 		found.Rating = run.Rating
-		err = save.WriteRun(filepath.Join(s.out, place), found)
+		err = s.write(place, found)
 	}
 	if err == nil && c.Shrunk != nil {
 		place = filepath.Join(place, cli.ShrunkFolder)
-		err = save.WriteRun(filepath.Join(s.out, place), run)
+		err = s.write(place, run)
 	}
 	return place, err
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
 )
 
 // comparePage has all columns, and between them its two locks have each kind of result.
@@ -55,6 +56,11 @@ func TestComparePage(t *testing.T) {
 			b.openCell("ok")
 			if b.count(".cell:target dd") == 0 || b.count(".cell:target .broken") > 0 {
 				t.Errorf("the cases of a good cell: %s", b.text(".cell:target"))
+			}
+			b.press(kb.Escape)
+			b.do(chromedp.WaitReady(chromedp.CSS("#table a.ok:focus")))
+			if b.count(".cell:target") > 0 {
+				t.Error("Esc does not close the cell")
 			}
 			for _, result := range []string{"overlap", "stale", "stuck", "refused"} {
 				b.visit(address, "#table", width, 900)

@@ -21,8 +21,9 @@ const patience = 90 * time.Second
 
 // browser is one window of a real browser that shows a page.
 type browser struct {
-	t   testing.TB
-	ctx context.Context
+	t     testing.TB
+	ctx   context.Context
+	close context.CancelFunc
 }
 
 // TestMain ends the browser that the tests have started.
@@ -63,6 +64,7 @@ var chromium = sync.OnceValues(func() (context.Context, context.CancelFunc) {
 	options := append(chromedp.DefaultExecAllocatorOptions[:],
 		chromedp.NoSandbox, chromedp.Flag("hide-scrollbars", false), chromedp.ExecPath(program),
 		chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"),
+		chromedp.Flag("disable-back-forward-cache", true), // or Back would have no load to wait for
 	)
 	allocator, stop := chromedp.NewExecAllocator(context.Background(), options...)
 	ctx, cancel := chromedp.NewContext(allocator)
@@ -80,11 +82,11 @@ func newWindow(t testing.TB) *browser {
 	if err := chromedp.Do(root); err != nil { // starts it, so that its end is not the end of the first window
 		t.Fatal(err)
 	}
-	ctx, cancel := chromedp.NewContext(root)
+	ctx, closeWindow := chromedp.NewContext(root)
+	t.Cleanup(closeWindow)
+	ctx, cancel := context.WithTimeout(ctx, patience)
 	t.Cleanup(cancel)
-	ctx, cancel = context.WithTimeout(ctx, patience)
-	t.Cleanup(cancel)
-	return &browser{t: t, ctx: ctx}
+	return &browser{t: t, ctx: ctx, close: closeWindow}
 }
 
 // visit goes to a page and waits until it has an element.

@@ -76,6 +76,15 @@ type Row struct {
 	Cases      []tally.Case      `json:"cases,omitempty"`
 	Omissions  []string          `json:"omissions,omitempty"`
 	Problems   []Problem         `json:"problems"` // the weightiest first
+	// Expected has the bugs that a row found although it passed, and so saved no run of.
+	Expected []Bug `json:"expected,omitempty"`
+}
+
+// Bug is a bug pattern or a violated property, with its first seed and the command that makes its counterexample.
+type Bug struct {
+	Name    string `json:"name"`
+	Seed    uint64 `json:"first_seed"`
+	Command string `json:"command"`
 }
 
 // Found lists the known bugs that showed, each with the first seed that shows it.

@@ -45,11 +45,6 @@ const (
 	mostFigureFiles = 2000
 )
 
-// holdsScenario reports whether a folder may be that of a scenario.
-func holdsScenario(name string) bool {
-	return !slices.Contains([]string{campaignFolder, plotsFolder, sweepsFolder}, name)
-}
-
 var numberSuffix = regexp.MustCompile(`-\d+$`)
 
 // withoutNumber undoes the numbering of a directory whose usual name was taken.
@@ -59,13 +54,19 @@ func withoutNumber(name string) string { return numberSuffix.ReplaceAllString(na
 func (x *Index) figures(folder fs.FS) error {
 	if _, err := fs.Stat(folder, SummaryFile); err == nil { // written by sweep --out
 		x.addFigures(folder, ".", "Sweep")
+	} else if hasFigures(folder, ".") && !IsTable(folder, ".") {
+		x.addFigures(folder, ".", "Figures")
+	}
+	plots := "Plots of runs"
+	if len(x.Runs) > 0 && x.Runs[0].Shrunk {
+		plots = "Plots of the run before shrinking"
 	}
 	names, err := folders(folder, ".")
 	if err != nil {
 		return err
 	}
 	for _, figures := range [][2]string{
-		{plotsFolder, "Plots of runs"},
+		{plotsFolder, plots},
 		{"herd", "Server load per handoff"},
 		{"strategies", "Seeds needed by each search strategy"},
 	} {

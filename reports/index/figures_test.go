@@ -82,3 +82,29 @@ func TestShardsAndOtherFigures(t *testing.T) {
 		}
 	}
 }
+
+func TestResultsAtAnyDepth(t *testing.T) {
+	run := file(verdictText("a", "b", 5, Violated, overlap))
+	x, err := Scan(fstest.MapFS{
+		"h/verdict.json": run, "h/shrunk/verdict.json": run, "old/r/a/b/seed-5/verdict.json": run,
+		"old/r/index.html": file("<title>picklock: runs</title>"), "old/r/campaign/first-seen/b/a/verdict.json": run,
+		"table/compare.csv": file(""), "table/index.html": file(""), "table/runs/none/b/stuck/verdict.json": run,
+		"paper/wait.svg": file(""), "paper/wait.csv": file(""), "site/logo.svg": file(""), "site/index.html": file(""),
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var found []string
+	for _, r := range x.Runs {
+		found = append(found, r.Folder)
+	}
+	for _, p := range x.Pages {
+		found = append(found, p.Folder)
+	}
+	for _, f := range x.Figures {
+		found = append(found, f.Folder)
+	}
+	if want := []string{"h", "old/r/a/b/seed-5", "old/r", "table", "paper"}; !slices.Equal(found, want) {
+		t.Errorf("it lists %q, want %q", found, want)
+	}
+}

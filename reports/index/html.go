@@ -43,6 +43,7 @@ var page = template.Must(template.New("index").Funcs(template.FuncMap{
 		}
 		return x.Shards
 	},
+	"bugs":    bugsOf,
 	"sign":    sign,
 	"class":   class,
 	"overall": overall,
@@ -105,6 +106,33 @@ func worstFirst(rows []ci.Row) []ci.Row {
 	return slices.SortedStableFunc(slices.Values(rows), func(a, b ci.Row) int {
 		return slices.Index((*Index)(nil).Verdicts(), class(a)) - slices.Index((*Index)(nil).Verdicts(), class(b))
 	})
+}
+
+// bug is one that a campaign expected and found.
+type bug struct {
+	ci.Bug
+
+	Row *ci.Row
+	// Run is its counterexample, or nil if that was not saved.
+	Run *Run
+}
+
+func bugsOf(x *Index, c *ci.Campaign) (all []bug) {
+	for i := range c.Rows {
+		row := &c.Rows[i]
+		for _, found := range row.Expected {
+			b := bug{Bug: found, Row: row}
+			saved := slices.IndexFunc(x.Runs, func(r Run) bool {
+				shows := slices.Contains(r.Mechanisms, found.Name) || slices.Contains(r.Violated, found.Name)
+				return shows && r.Scenario == row.Scenario && r.Implementation == row.Implementation
+			})
+			if saved >= 0 {
+				b.Run = &x.Runs[saved]
+			}
+			all = append(all, b)
+		}
+	}
+	return all
 }
 
 // Count counts the runs with a verdict.

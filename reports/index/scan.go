@@ -21,6 +21,8 @@ type Index struct {
 	Runs     []Run       // the worst verdicts first, then by scenario, implementation and folder
 	// Figures are sweeps, plots and whatever else was drawn over many runs.
 	Figures []Figures
+	// Pages are those of the tables and indexes in subfolders.
+	Pages []Page
 	// More says that there are more runs than a page lists.
 	More bool
 }
@@ -47,6 +49,7 @@ type Run struct {
 	Violated       []string // properties
 	Unknown        []string
 	Mechanisms     []string
+	Shrunk         bool // Defect and Why are those of the shrunk run
 	Written        time.Time
 	Files          []string // that can be looked at, as seen from the run's folder
 }
@@ -109,23 +112,9 @@ func (s *Scanner) scan(folder fs.FS) (*Index, error) {
 	if err := x.figures(folder); err != nil {
 		return nil, err
 	}
-	scenarios, err := folders(folder, ".")
-	if err != nil {
+	w := walk{scanner: s, folder: folder, index: x}
+	if err := w.enter("."); err != nil {
 		return nil, err
-	}
-	for _, scenario := range scenarios {
-		if !holdsScenario(scenario) {
-			continue
-		}
-		locks, err := folders(folder, scenario)
-		if err != nil {
-			return nil, err
-		}
-		for _, lock := range locks {
-			if err := s.runs(folder, path.Join(scenario, lock), x); err != nil {
-				return nil, err
-			}
-		}
 	}
 	slices.SortStableFunc(x.Runs, func(a, b Run) int {
 		return slices.Index(x.Verdicts(), a.Verdict) - slices.Index(x.Verdicts(), b.Verdict)
@@ -180,34 +169,6 @@ func readCampaign(folder fs.FS, name string) *Campaign {
 	return c
 }
 
-// runs reads the runs of one implementation in one scenario, in the order of their seeds.
-func (s *Scanner) runs(folder fs.FS, dir string, x *Index) error {
-	names, err := folders(folder, dir)
-	if err != nil {
-		return err
-	}
-	slices.SortFunc(names, func(a, b string) int {
-		if len(a) != len(b) && strings.TrimRight(a, "0123456789") == strings.TrimRight(b, "0123456789") {
-			return len(a) - len(b) // seed-9 before seed-10
-		}
-		return strings.Compare(a, b)
-	})
-	for _, name := range names {
-		if withoutNumber(name) == "envelope" {
-			x.addFigures(folder, path.Join(dir, name), "Fault envelope of "+dir)
-		}
-		if len(x.Runs) == mostRuns {
-			x.More = true
-			return nil
-		}
-		name = path.Join(dir, name)
-		if info, err := fs.Stat(folder, path.Join(name, verdictFile)); err == nil {
-			x.Runs = append(x.Runs, s.run(folder, name, info))
-		}
-	}
-	return nil
-}
-
 // run reads the folder of a run, unless neither it nor its shrunk form has changed since the last scan.
 func (s *Scanner) run(folder fs.FS, dir string, info fs.FileInfo) Run {
 	written := info.ModTime()
@@ -223,7 +184,7 @@ func (s *Scanner) run(folder fs.FS, dir string, info fs.FileInfo) Run {
 	if err == nil { // describe the run that the link opens, under the seed that found it
 		if small := readRun(folder, path.Join(dir, shrunkFolder)); small.Verdict == Violated {
 			run.Defect, run.Why, run.Violated, run.Mechanisms = small.Defect, small.Why, small.Violated, small.Mechanisms
-			run.Rating = small.Rating
+			run.Rating, run.Shrunk = small.Rating, true
 		}
 	}
 	return run

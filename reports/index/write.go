@@ -13,7 +13,7 @@ const File = "index.html"
 
 func kindOf(suffix string) outdir.Kind {
 	file := "index" + suffix + ".html"
-	return outdir.Kind{Name: "index" + suffix, Files: []string{file}, Recognize: outdir.ByMainFile(file, ": runs</title>")}
+	return outdir.Kind{Name: "index" + suffix, Files: []string{file}, Recognize: outdir.ByMainFile(file, titleEnd)}
 }
 
 func freeKind(dir string) outdir.Kind {

@@ -368,7 +368,8 @@ func (m *pageMaker) eventWords(h int) (spacetime.Kind, string) {
 			label = "liveness check starts"
 		}
 	case history.Probe:
-		kind, label = spacetime.Note, "recovery check, "+e.Command+": "+cmp.Or(e.Error, "passed")
+		kind, label = spacetime.Note, strings.TrimSuffix("recovery check, "+e.Command, ", ")+": "+
+			cmp.Or(e.Error, "passed")
 	case history.Allowance:
 		kind, label = spacetime.Note, "liveness allowance: "+e.Command+", "+quantity.Seconds(e.Wait)
 		if e.Command == history.AllowPacketLoss {

@@ -39,7 +39,11 @@ func (m *pageMaker) addStory(s *story.Story) {
 				}
 			}
 		} else {
-			out.Messages = append(out.Messages, m.pushesAt(step.Time, m.lane(who))...)
+			pushes := m.pushesAt(step.Time, m.lane(who))
+			out.Messages = append(out.Messages, pushes...)
+			if row == spacetime.None {
+				row = m.pushOf(&step, pushes)
+			}
 		}
 		out.Steps = append(out.Steps, spacetime.Step{
 			Number: step.Number, Time: step.Time, Who: step.Who, Lane: m.lane(who), Clock: step.Clock, Text: step.Text,
@@ -131,6 +135,16 @@ func (m *pageMaker) pushesAt(at time.Duration, server int) (rows []int) {
 		}
 	}
 	return rows
+}
+
+// pushOf picks the message to the client that a server's step names, or None.
+func (m *pageMaker) pushOf(step *story.Step, pushes []int) int {
+	for _, row := range pushes {
+		if slices.Contains(strings.Fields(step.Text), m.page.Lanes[m.page.Events[row].Peer].Name) {
+			return row
+		}
+	}
+	return spacetime.None
 }
 
 // sendsAt lists the messages with a payload that one lane sent to another at an instant.

@@ -23,11 +23,12 @@ import (
 type Handler struct {
 	root *os.Root
 	mu   sync.Mutex
-	scan index.Scanner // guarded by mu
+	// scanners has one for each folder whose index was asked for. It is guarded by mu.
+	scanners map[string]*index.Scanner
 }
 
 // New makes a handler for a folder. Whoever opened it closes it when no request is answered any more.
-func New(root *os.Root) *Handler { return &Handler{root: root} }
+func New(root *os.Root) *Handler { return &Handler{root: root, scanners: map[string]*index.Scanner{}} }
 
 // kind is how files with an ending are sent.
 type kind struct{ media, policy string }
@@ -48,6 +49,7 @@ var kinds = map[string]kind{
 	".csv":   {"text/csv; charset=utf-8", inert},
 	".txt":   {"text/plain; charset=utf-8", inert},
 	".jsonl": {"text/plain; charset=utf-8", inert},
+	".md":    {"text/plain; charset=utf-8", inert},
 	".yaml":  {"text/plain; charset=utf-8", inert},
 }
 
@@ -73,8 +75,10 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case !ok:
 		http.NotFound(w, r)
-	case name == "." || name == index.File:
-		h.serveIndex(w, r)
+	case (name == "." || name == index.File) && index.IsTable(h.root.FS(), "."):
+		h.serveFile(w, r, index.File)
+	case name == "." || name == index.File || index.IsPage(h.root.FS(), name):
+		h.serveIndex(w, r, path.Dir(name))
 	default:
 		h.serveFile(w, r, name)
 	}
@@ -104,11 +108,22 @@ func nameOf(requested string) (string, bool) {
 	return name, !hidden
 }
 
-// serveIndex sends the index as the folder is now.
-func (h *Handler) serveIndex(w http.ResponseWriter, r *http.Request) {
+func (h *Handler) scan(dir string) (*index.Index, error) {
+	folder, err := fs.Sub(h.root.FS(), dir)
+	if err != nil {
+		return nil, err
+	}
 	h.mu.Lock()
-	x, err := h.scan.Scan(h.root.FS())
-	h.mu.Unlock()
+	defer h.mu.Unlock()
+	if h.scanners[dir] == nil {
+		h.scanners[dir] = new(index.Scanner)
+	}
+	return h.scanners[dir].Scan(folder)
+}
+
+// serveIndex sends the index of a folder as that is now.
+func (h *Handler) serveIndex(w http.ResponseWriter, r *http.Request, dir string) {
+	x, err := h.scan(dir)
 	var page bytes.Buffer
 	if err == nil {
 		err = x.WriteHTML(&page)
@@ -133,7 +148,7 @@ func (h *Handler) serveFile(w http.ResponseWriter, r *http.Request, name string)
 	}
 	defer file.Close()
 	if info.IsDir() {
-		for _, inside := range []string{"report.html", "story.txt", "verdict.json"} {
+		for _, inside := range []string{"report.html", "story.txt", "verdict.json", index.File} {
 			if found, _, err := h.open(path.Join(name, inside)); err == nil {
 				found.Close()
 				target := url.URL{Path: "/" + path.Join(name, inside)}

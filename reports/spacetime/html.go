@@ -37,9 +37,27 @@ func (p *Page) WriteHTML(w io.Writer) error {
 	}
 	_, err = strings.NewReplacer(
 		"{{policy}}", html.EscapeString(policy(style, script)), "{{title}}", html.EscapeString(p.Title), "{{style}}", style,
-		"{{data}}", data, "{{script}}", script,
+		"{{data}}", data, "{{script}}", script, "{{seed}}", html.EscapeString(p.Seed), "{{links}}", anchors(p.Links),
 	).WriteString(w, frame)
 	return err
+}
+
+func anchors(links []Link) string {
+	var text strings.Builder
+	for _, l := range links {
+		text.WriteString(`<a href="` + html.EscapeString(l.Address) + `">` + html.EscapeString(l.Text) + "</a>")
+	}
+	return text.String()
+}
+
+// WithOrigin adds further links and the command that repeats the run to a page that WriteHTML has made.
+func WithOrigin(page []byte, links []Link, command string) []byte {
+	origin := anchors(links)
+	if command != "" {
+		origin += `<span id="replay">Replay: <code id="command" tabindex="0">` +
+			html.EscapeString(command) + "</code></span>"
+	}
+	return bytes.Replace(page, []byte("</nav>"), []byte(origin+"</nav>"), 1)
 }
 
 // pack is the page as JSON in columns, compressed, since a long run becomes ten times smaller so. The page's script

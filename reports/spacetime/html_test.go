@@ -188,13 +188,13 @@ func (d *fullDisk) Write(p []byte) (int, error) {
 }
 
 func TestHTMLOnAFullDisk(t *testing.T) {
-	for room := range 11 {
+	for room := range 15 {
 		disk := fullDisk(room)
 		if err := small().WriteHTML(&disk); err == nil {
 			t.Errorf("after %d writes the disk is full, and nobody says so", room)
 		}
 	}
-	disk := fullDisk(11)
+	disk := fullDisk(15)
 	if err := small().WriteHTML(&disk); err != nil {
 		t.Error(err)
 	}

@@ -25,7 +25,13 @@ type Page struct {
 	Works bool
 	// Folded are events that only repeat an earlier one. They are hidden when the page opens.
 	Folded []int
+	// Seed and Links stand below the heading.
+	Seed  string
+	Links []Link
 }
+
+// Link leads to another page.
+type Link struct{ Address, Text string }
 
 // Fact is one line about the run: a name and a value.
 type Fact [2]string

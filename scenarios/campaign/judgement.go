@@ -51,6 +51,8 @@ type Reason struct {
 	Seeds scenarios.Seeds
 	// Property is the one that is violated there, or Leaks; "" = it is about something else.
 	Property checker.Property
+	// Mechanism is the number of the bug pattern that it is about, if any.
+	Mechanism string `json:"-"`
 	// Kind names what is the matter in one word that stays the same whatever the seeds are.
 	Kind Kind
 	// Defects names the unaccepted defects, or the warning, that the reason comes from.

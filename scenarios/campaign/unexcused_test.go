@@ -112,7 +112,7 @@ until: 16s
 		t.Fatal(err)
 	}
 	_, violated := outcome.Find(runner.Wanted{Property: checker.Linearizability})
-	written, err := checker.WritePage(io.Discard, outcome.Timeline, outcome.Judging, s.Lock)
+	written, err := checker.WritePage(io.Discard, outcome.Timeline, outcome.Judging, checker.Violation{Key: s.Lock})
 	if !violated || written || err != nil {
 		t.Errorf("violated %v, page written %v, error %v", violated, written, err)
 	}

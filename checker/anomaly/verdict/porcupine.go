@@ -1,10 +1,8 @@
 package verdict
 
 import (
-	"bytes"
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/anomaly"
@@ -88,7 +86,8 @@ func (v Porcupine) Both() []checker.Verdict {
 	second := checker.Verdict{Property: checker.Linearizability, Result: v.On(*a)}
 	switch grant := a.LastGrant(); second.Result {
 	case checker.Violated:
-		second.Why = fmt.Sprintf("no expiry explains the grant to %s at %s", grant.Node, quantity.Seconds(grant.Time))
+		second.Why = fmt.Sprintf("no expiry explains the grant to %s at %s", v.clientNames()(grant),
+			quantity.Seconds(grant.Time))
 	case checker.Holds:
 		second.Why = whyLinearizable
 	default:
@@ -115,13 +114,24 @@ func (v Porcupine) Sentences() (lines []string) {
 	return lines
 }
 
-// WritePage writes Porcupine's visualization.
+// clientNames names the client of an event as the steps of a counterexample do, such as c1/2 for a second thread.
+func (v Porcupine) clientNames() func(history.Event) string {
+	tl := checker.NewTimeline(v.Report.History())
+	return func(e history.Event) string { return tl.Name(e.Process) }
+}
+
+// WritePage writes Porcupine's visualization. Its headline is the verdict of the model that is drawn.
 func (v Porcupine) WritePage(w io.Writer) error {
-	var page bytes.Buffer
-	if err := v.Report.Visualize(&page); err != nil {
-		return err
+	var caption porcupinepage.Caption
+	name, sentences := v.clientNames(), v.Sentences()
+	if v.Violation != nil {
+		caption.Headline, caption.Note = sentences[1], sentences[0]
+	} else if overlap := v.Overlap(); overlap != nil {
+		caption.Headline = sentences[0]
+		caption.Note = fmt.Sprintf("The picture shows only mutual exclusion, which the grant to %s violates. %s",
+			name(overlap.LastGrant()), sentences[1])
 	}
-	return porcupinepage.WriteTitled(w, page.Bytes(), strings.Join(v.Sentences(), " "))
+	return v.Report.Visualize(w, caption, name)
 }
 
 // Results has Both in the form of verdict.json.

@@ -11,6 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
+	"github.com/picklock-dev/picklock/checker/explain/repair"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/reports"
@@ -149,6 +150,7 @@ func (r *Unexcused) Run(setup runner.Setup, x Explanation, notes ...story.Sectio
 		choice, _ = r.Outcome.Find(runner.Wanted{})
 		choice.Property = cmp.Or(choice.Property, checker.MutualExclusion)
 	}
+	setup.Transport = runner.Transport(r.Outcome.Timeline.Header.Transport) // the table overrides that of the setup
 	run := Of(setup, r.Outcome, choice)
 	if x.HasStory() {
 		r.addStory(&run, x, notes...)
@@ -165,13 +167,26 @@ func (r *Unexcused) addStory(run *reports.Run, x Explanation, notes ...story.Sec
 	if x.Anomaly.Kind != "" {
 		run.Result = r.Phrase(x.Anomaly.Kind)
 	}
-	if !x.isViolation {
-		run.Defect, run.Fix = "", ""
+	if !x.isViolation || run.Defect == "" || x.behind != nil {
+		run.Defect, run.Fix = r.defectAndFix(x)
 	}
 	if r.Overlap() != nil {
 		run.UnexcusedVerdicts = r.Results()
 		run.Visualization = r.WritePage
 	}
+}
+
+// defectAndFix are those of the overlap for a write that follows from one. A run without evidence has none.
+func (r *Unexcused) defectAndFix(x Explanation) (name, fix string) {
+	if x.behind != nil {
+		x = *x.behind
+	}
+	if r.Outcome.Evidence == nil {
+		return "", ""
+	}
+	v := cause.Violated{Property: x.shown.Property, Violation: x.shown.Violation}
+	name = x.Cause.Defect(v.Property, v.Violation).Name
+	return name, repair.Observed(r.Data.Facts(v, x.Cause)).Fix(name)
 }
 
 func withSentences(s story.Story, v verdict.Porcupine) story.Story {

@@ -15,6 +15,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/gate"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
+	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/search"
 )
@@ -75,18 +76,23 @@ func (tr *trial) counterexample(c *summary.Counterexample) string {
 		lines = append(lines, "the seed does not always run like this; "+tr.nondeterminism())
 	}
 	if c.Saved != nil {
-		lines = append(lines, "report: "+visible.Line(filepath.Join(outFolder(), c.Saved.Place, "report.html")))
+		for _, line := range reports.PageLines(filepath.Join(outFolder(), c.Saved.Place)) {
+			lines = append(lines, visible.Line(line))
+		}
 	}
 	if c.Saved != nil && c.Shrunk != nil {
 		lines = append(lines,
 			fmt.Sprintf("to keep it as a regression case, copy %s from there into %s", search.ScriptFile, savedFolder))
 	}
+	return strings.Join(append(lines, tr.footer(tr.counterexampleCommand(c))), "\n")
+}
+
+func (tr *trial) counterexampleCommand(c *summary.Counterexample) string {
 	var warnings []string
 	if accepted.IsWarning(c.Name) {
 		warnings = []string{c.Name}
 	}
-	footer := tr.footer(c.Row, c.Seed, warnings, c.Status != decide.New || ignoreKnownFlag.String() != "")
-	return strings.Join(append(lines, footer), "\n")
+	return tr.seedCommand(c.Row, fmt.Sprint(c.Seed), warnings, c.Status != decide.New || ignoreKnownFlag.String() != "")
 }
 
 // unfinished says why seeds have no result; "" = all have one.
@@ -96,7 +102,8 @@ func (tr *trial) unfinished(result decide.Result) string {
 		if wanted += row.Seeds.Len(); row.Failures.Seeds > 0 {
 			first := row.Failures.First[0]
 			return fmt.Sprintf("incomplete: seed %d of %s could not be finished: %s\n%s", first.Seed,
-				row.Scenario.Name, artifact.Lines(first.Text), tr.footer(row, first.Seed, nil, false))
+				row.Scenario.Name, artifact.Lines(first.Text),
+				tr.footer(tr.seedCommand(row, fmt.Sprint(first.Seed), nil, false)))
 		}
 		if row.CutShort.Seeds > 0 {
 			first := row.CutShort.First[0]

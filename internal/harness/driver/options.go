@@ -26,7 +26,7 @@ func (tr *trial) readOptions() (o gate.Options, err error) {
 		// A seed that ran in two ways broke no guarantee in either.
 		Tolerate:   []campaign.Kind{campaign.KindUnstable},
 		FewerSeeds: testing.Short(), SaveMinor: tr.results.wanted(),
-		Out: outFolder(), FirstSeen: outFolder(), Store: store{}, Rerun: tr.rerun, Console: tr,
+		Out: outFolder(), FirstSeen: outFolder(), Store: store{tr}, Rerun: tr.rerun, Console: tr,
 	}
 	if o.ShrinkBudget, err = duration("shrink", shrinkFlag.String(), 0, search.ShrinkTimeCap); err != nil {
 		return o, err

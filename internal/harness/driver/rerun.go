@@ -1,7 +1,6 @@
 package driver
 
 import (
-	"fmt"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -56,7 +55,6 @@ func (tr *trial) rerun(row *campaign.Row, reason campaign.Reason) string {
 }
 
 // footer ends a failure with what may have distorted it, and with the command that runs its seed again.
-func (tr *trial) footer(row *campaign.Row, seed uint64, warnings []string, ignoreKnown bool) string {
-	command := tr.seedCommand(row, fmt.Sprint(seed), warnings, ignoreKnown)
+func (tr *trial) footer(command string) string {
 	return strings.Join(append(tr.build.Notes(), "run it again: "+command), "\n")
 }

@@ -64,16 +64,19 @@ func (tr *trial) logReplays(replays []gate.Replay) (failure string) {
 }
 
 // store saves the counterexamples of a test. It draws no plots, which importers would have to compile.
-type store struct{}
+type store struct{ trial *trial }
 
 func (store) SaveRuns(context.Context, []*campaign.Row) (map[*campaign.Row]*summary.SavedRun, error) {
 	return nil, nil
 }
 
-func (store) SaveCounterexample(c *summary.Counterexample, run reports.Run) (place string, err error) {
+func (s store) SaveCounterexample(c *summary.Counterexample, run reports.Run) (place string, err error) {
 	lock := strings.ReplaceAll(c.Row.Implementation, "/", "-")
 	place = filepath.Join(c.Row.Scenario.Name, lock, fmt.Sprintf("seed-%d%s", c.Seed, c.FolderSuffix()))
 	place = reports.FreePlace(outFolder(), place)
+	run.Origin = reports.Origin{
+		Command: s.trial.counterexampleCommand(c), Listing: filepath.Join(outFolder(), index.Name(outFolder())),
+	}
 	return place, reports.WriteFolder(filepath.Join(outFolder(), place), run)
 }
 

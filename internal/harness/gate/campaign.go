@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/internal/base/panics"
+	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
@@ -29,7 +30,8 @@ func (g *gate) runCampaign(ctx context.Context) ([]*campaign.Row, error) {
 // follow saves each defect when it is first seen, and shows the progress.
 func (g *gate) follow(now campaign.Progress) {
 	if now.Sighted != nil {
-		g.warn(panics.Catch(func() { g.warn(g.firstSeen.save(g.FirstSeen, now.Sighted)) }))
+		rerun := (&summary.Summary{Rerun: g.Rerun}).RerunDefect
+		g.warn(panics.Catch(func() { g.warn(g.firstSeen.save(g.FirstSeen, now.Sighted, rerun)) }))
 	}
 	g.Console.Progress(now)
 }

@@ -25,7 +25,7 @@ type firstSeen struct {
 var flatten = strings.NewReplacer("/", "-", `\`, "-", ":", "-").Replace
 
 // save runs a seed again, and writes its directory below out.
-func (f *firstSeen) save(out string, s *campaign.Sighting) error {
+func (f *firstSeen) save(out string, s *campaign.Sighting, rerun func(decide.Defect) string) error {
 	d := decide.Defect{Defect: s.Defect, Row: s.Row}
 	if !d.HasHistory() {
 		return nil
@@ -38,7 +38,9 @@ func (f *firstSeen) save(out string, s *campaign.Sighting) error {
 	}
 	folder := filepath.Join(out, "first-seen", flatten(s.Row.Implementation))
 	f.examples, f.folders = append(f.examples, summary.Counterexample{Defect: d, Found: found}), append(f.folders, folder)
-	err = reports.WriteFolder(filepath.Join(folder, reports.FreePlace(folder, flatten(s.Name))), found.Run())
+	run := found.Run()
+	run.Origin.Command = rerun(d)
+	err = reports.WriteFolder(filepath.Join(folder, reports.FreePlace(folder, flatten(s.Name))), run)
 	if err != nil {
 		return fmt.Errorf("the first counterexample of %s could not be saved: %w", s.Name, err)
 	}

@@ -46,6 +46,7 @@ func (c *Counterexample) Run() (run reports.Run, exists bool) {
 	switch {
 	case c.Shrunk != nil:
 		run = artifact.Shrunk(c.Shrunk)
+		run.ShrunkFrom = new(c.Seed)
 	case c.Found.Outcome != nil:
 		run = c.Found.Run()
 	default:

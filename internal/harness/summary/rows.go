@@ -56,6 +56,9 @@ func (s *Summary) row(row *campaign.Row) ci.Row {
 	if s.Timed {
 		r.Seconds = float64(row.Elapsed.Microseconds()) / 1e6
 	}
+	if r.Passed {
+		r.Expected = s.expectedBugs(row)
+	}
 	for _, k := range row.Known {
 		r.Known = append(r.Known, ci.Known{Find: k.What, Reason: k.Reason, Shown: row.Shows(k.What)})
 	}

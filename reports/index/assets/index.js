@@ -1,7 +1,8 @@
 "use strict";
 // The page works without this. It filters, sorts, and looks for news where the page is served.
 (() => {
-  const state = { text: "", hidden: new Set(), key: "", down: false };
+  // The entry in the browser's history keeps the state, so that it survives Back and a reload.
+  const state = history.state ?? { text: "", hidden: new Set(), key: "", down: false };
   const rank = { violated: 0, unknown: 1, unreadable: 2, excused: 3, holds: 4 };
   const find = (selector) => document.querySelector(selector);
 
@@ -17,16 +18,19 @@
     return (x < y ? -1 : x > y ? 1 : 0) * (state.down ? -1 : 1);
   };
 
+  // A number, alone or after the word "seed", is a seed. Other words are looked for in all but the time and the files.
+  const matches = (row, word) => /^\d+$/.test(word) ? row.dataset.seed === word
+    : [...row.cells].slice(0, 5).some((cell) => cell.textContent.toLowerCase().includes(word));
+
   const show = () => {
     const table = find("#runs");
     if (!table) return;
     const body = table.tBodies[0];
-    const words = state.text.toLowerCase().split(/\s+/).filter(Boolean);
+    const words = state.text.toLowerCase().replace(/\bseed\b[\s-]*/g, "").split(/\s+/).filter(Boolean);
     const rows = [...body.rows];
     let shown = 0;
     for (const row of rows) {
-      const text = row.textContent.toLowerCase();
-      row.hidden = state.hidden.has(row.dataset.verdict) || !words.every((word) => text.includes(word));
+      row.hidden = state.hidden.has(row.dataset.verdict) || !words.every((word) => matches(row, word));
       if (!row.hidden) shown++;
     }
     if (state.key) body.append(...rows.sort(compare));
@@ -50,6 +54,7 @@
   document.addEventListener("input", (event) => {
     if (event.target.id === "filter") state.text = event.target.value;
     if (event.target.name === "verdict") state.hidden[event.target.checked ? "delete" : "add"](event.target.value);
+    history.replaceState(state, "");
     show();
   });
   document.addEventListener("submit", (event) => event.preventDefault());
@@ -58,6 +63,7 @@
     if (!button) return;
     state.down = state.key === button.dataset.key && !state.down;
     state.key = button.dataset.key;
+    history.replaceState(state, "");
     show();
   });
   document.addEventListener("keydown", (event) => {
@@ -65,6 +71,15 @@
     event.preventDefault();
     find("#filter")?.focus();
   });
+
+  restore();
+
+  // identity finds an element again after the page's content has been replaced.
+  const identity = (element) => {
+    const files = element.closest("tr")?.querySelector("a")?.getAttribute("href");
+    return [element.tagName, element.id, element.dataset.key, element.name && element.value, element.getAttribute("href"),
+      element.tagName === "SUMMARY" && (files ?? element.textContent)].join();
+  };
 
   // Served, the page asks from time to time whether it has changed, and takes over what is new.
   if (!location.protocol.startsWith("http")) return;
@@ -80,13 +95,13 @@
       const text = await answer.text();
       if (!before) return;
       const fresh = new DOMParser().parseFromString(text, "text/html").querySelector("main");
-      const focused = document.activeElement?.id;
+      const focused = identity(document.activeElement);
       const open = [...document.querySelectorAll("main details")].map((d) => d.open);
       find("main").replaceWith(fresh);
       const details = [...fresh.querySelectorAll("details")];
       if (details.length === open.length) details.forEach((d, i) => { d.open = open[i]; });
       restore();
-      if (focused) document.getElementById(focused)?.focus();
+      [...fresh.querySelectorAll("a, button, input, summary")].find((e) => identity(e) === focused)?.focus();
     } catch {
       find("#state").textContent = "The server does not answer; this is what it said last.";
     }

@@ -282,7 +282,9 @@ class Painter {
       if (y === undefined) return;
       const indent = lanes[lane].server ? 19 : 0, room = this.room(lane, y, false, text.length * 6.65 + indent) - indent;
       const x = this.x(lane) + 10 + indent;
-      el("text", {x, y: y + 4}, g, clipText(text, Math.min(room, this.scene.right + 8 - this.scrollX - x), 6.65));
+      const hasNeighbour = steps.some(s => s.event < 0 && s.time === time && this.x(s.lane) > x);
+      const end = hasNeighbour ? x + this.scene.laneWidth - 42 : this.scene.right + 8 - this.scrollX;
+      el("text", {x, y: y + 4}, g, clipText(text, Math.min(room, end - x), 6.65));
     };
     if (!this.crowded && this.zoom * ROW >= 10.5) {
       for (const step of steps) if (step.event < 0) remark(step.lane, step.time, step.text);

@@ -37,6 +37,7 @@ function fillTop(select) {
     $("result").textContent = source.result || worst;
     $("result").classList.add(source.result ? "violated" : worst);
   }
+  if ($("command")) copyButton($("replay"), "Copy", $("command").textContent);
   const sheet = $("properties");
   sheet.hidden = !worst;
   sheet.querySelector("summary").textContent = countResults(results);
@@ -72,15 +73,8 @@ function fillStory(goTo) {
   }
   html("p", {class: "headline"}, panel, story.headline);
   if (story.rating) html("p", {class: "rating"}, panel, "Level " + story.rating);
-  addCause(panel);
-  if (story.fix) html("p", {class: "fix"}, panel, "Fix: " + story.fix);
-  if (story.code) {
-    const excerpt = html("details", {class: "fix", id: "excerpt"}, panel);
-    html("summary", {}, excerpt, "How a tested lock avoids it (" + story.codeFile + ")");
-    html("pre", {}, excerpt, story.code);
-  }
-  if (story.source) addSource(panel, story.source);
-  if (story.mechanism) html("p", {class: "mechanism"}, panel, "Bug pattern: " + story.mechanism);
+  if (story.flaw) addCauseHeadline(panel);
+  if (story.fix) html("p", {class: "fix", id: "fix"}, panel, "Fix: " + story.fix);
   const list = html("ol", {id: "steps"}, panel);
   steps.forEach((step, i) => {
     const item = html("li", {}, list);
@@ -102,11 +96,22 @@ function fillStory(goTo) {
   if (story.omitted) {
     html("p", {class: "quiet"}, panel, `${story.omitted} less relevant ${story.omitted === 1 ? "step" : "steps"} omitted.`);
   }
+  if (story.flaw && story.facts) html("h3", {}, panel, "What shows the cause");
+  if (!story.flaw) addCauseHeadline(panel);
+  addFacts(panel);
+  if (story.source) addSource(panel, story.source);
+  if (story.code) {
+    const excerpt = html("details", {class: "fix", id: "excerpt"}, panel);
+    html("summary", {}, excerpt, "How a tested lock avoids it (" + story.codeFile + ")");
+    html("pre", {tabindex: "0"}, excerpt, story.code);
+  }
+  if (story.mechanism) html("p", {class: "mechanism"}, panel, "Bug pattern: " + story.mechanism);
   for (const [title, text] of story.sections ?? []) {
     html("h3", {}, panel, title);
     html("pre", {tabindex: "0"}, panel, text);
   }
-  copyButton(html("p", {}, panel), "Copy as text", story.text);
+  const parts = [story.text.trimEnd(), story.fix && "fix: " + story.fix, $("command") && "replay: " + $("command").textContent];
+  copyButton(html("p", {}, panel), "Copy as text", parts.filter(Boolean).join("\n") + "\n");
 }
 
 // addSource shows the lines around a source location, with the location marked.
@@ -155,9 +160,10 @@ function fillRun() {
 
 // showDetail fills the card of the selected event.
 function showDetail(row, select) {
-  const card = $("detail");
+  const card = $("detail"), hadFocus = card.contains(document.activeElement);
   card.textContent = "";
   card.hidden = row < 0;
+  if (hadFocus) (row < 0 ? $("diagram") : card).focus();
   if (row < 0) return;
   card.dataset.row = row;
   const head = html("div", {class: "cardhead"}, card);
@@ -256,6 +262,7 @@ class EventList {
     if (this.box.hidden) return;
     const first = Math.max(Math.floor(this.box.scrollTop / this.line) - 5, 0);
     const last = Math.min(first + Math.ceil(this.box.clientHeight / this.line) + 10, this.rows.length);
+    const focused = this.inner.contains(document.activeElement) ? document.activeElement.dataset.row : null;
     this.inner.textContent = "";
     for (let i = first; i < last; i++) {
       const row = this.rows[i];
@@ -266,13 +273,17 @@ class EventList {
       html("span", {}, b, sentence(row));
       b.addEventListener("click", () => this.select(row));
     }
+    if (focused !== null) (this.inner.querySelector(`[data-row="${focused}"]`) ?? this.box).focus({preventScroll: true});
   }
 }
 
-function addCause(parent) {
+function addCauseHeadline(parent) {
   if (!story.conclusion) return;
   const headline = story.facts ? story.flaw ?? "what the run shows" : story.conclusion;
   html("p", {class: "conclusion"}, parent, "Cause: " + headline);
+}
+
+function addFacts(parent) {
   if (!story.facts) return;
   const list = html("ul", {class: "cause-facts"}, parent);
   for (const fact of story.facts) html("li", {}, list, fact);

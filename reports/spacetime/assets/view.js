@@ -258,10 +258,8 @@ function select(row, options = {}) {
     if (run.kind[row] === SEND && run.end[row] >= 0) scene.chain.add(run.end[row]);
     reveal(scene.scale.y[row], run.lane[row], options.center);
     say(`${seconds(run.time[row])}: ${sentence(row)}`);
-    try {
-      history.replaceState(null, "", "#event=" + row);
-    } catch { /* a page without an address of its own */ }
   }
+  setAddress(row < 0 ? "" : "event=" + row);
   showDetail(row, r => select(r));
   markStep();
   list.selected = row;
@@ -284,10 +282,30 @@ function goToStep(i) {
     markStep();
     draw();
   }
+  setAddress("step=" + (i + 1));
   say(`Step ${step.number}, ${seconds(step.time)}, ${step.who}: ${step.text}`);
 }
 
+function setAddress(fragment) {
+  try {
+    history.replaceState(null, "", "#" + fragment);
+  } catch { /* a page without an address of its own */ }
+}
+
+// openAddress selects the step or the event that the address names.
+function openAddress() {
+  const [, what, number] = /^#(event|step)=(\d+)$/.exec(location.hash) ?? [];
+  if (what === "event") select(Number(number), {center: true});
+  if (what === "step") goToStep(Number(number) - 1);
+}
+
 function markStep() {
+  $("stepper").hidden = !steps.length;
+  $("position").textContent = state.step < 0 ? `${steps.length} ${steps.length === 1 ? "step" : "steps"}`
+    : `Step ${state.step + 1} of ${steps.length}`;
+  // A button that is really disabled would lose the focus.
+  $("previous").setAttribute("aria-disabled", state.step <= 0);
+  $("next").setAttribute("aria-disabled", state.step === steps.length - 1);
   for (const b of document.querySelectorAll("#steps .step")) {
     const current = Number(b.dataset.step) === state.step;
     b.classList.toggle("current", current);
@@ -427,7 +445,7 @@ const keys = new Map([
   ["n", ["next step of the counterexample", () => goToStep(Math.min(state.step + 1, steps.length - 1))]],
   ["p", ["step before", () => goToStep(Math.max(state.step - 1, 0))]],
   ["/", ["filter by text", () => $("filter").focus()]],
-  ["Escape", ["let go of the selection", () => select(-1)]],
+  ["Escape", ["close a menu, or let go of the selection", closeMenuOrCard]],
   ["+", ["zoom in", () => zoomTo(state.zoom * 1.4)]],
   ["-", ["zoom out", () => zoomTo(state.zoom / 1.4)]],
   ["0", ["the whole run", fit]],
@@ -441,6 +459,13 @@ const keys = new Map([
   ["?", ["this help", () => $("help").open ? $("help").close() : $("help").showModal()]],
 ]);
 keys.set("=", [null, keys.get("+")[1]]);
+
+function closeMenuOrCard() {
+  const menu = document.querySelector(".menu[open]");
+  if (!menu) return select(-1);
+  menu.open = false;
+  menu.querySelector("summary").focus();
+}
 
 // follow selects a cause or an effect of the selected event.
 function follow(column) {
@@ -540,7 +565,8 @@ function beforePrint() {
   if (!story) return;
   const list = html("ol", {}, box);
   for (const step of steps) html("li", {}, list, `${seconds(step.time)}  ${step.who}  ${step.text}  ${step.source?.place ?? ""}`);
-  addCause(box);
+  addCauseHeadline(box);
+  addFacts(box);
 }
 
 // --- Beginning ---
@@ -563,10 +589,8 @@ function begin() {
   relayout();
   showRun();
   connect();
-  const wanted = /^#event=(\d+)$/.exec(location.hash);
-  if (wanted && Number(wanted[1]) < count) select(Number(wanted[1]), {center: true});
-  const linked = /^#step=(\d+)$/.exec(location.hash);
-  if (linked) goToStep(Number(linked[1]) - 1);
+  markStep();
+  openAddress();
   picture.dataset.ready = "true";
 }
 
@@ -583,6 +607,9 @@ function connect() {
     moveByMap(event);
   });
   map.addEventListener("pointermove", event => { if (event.buttons) moveByMap(event); });
+  addEventListener("hashchange", openAddress);
+  $("previous").addEventListener("click", () => goToStep(state.step - 1));
+  $("next").addEventListener("click", () => goToStep(state.step + 1));
   $("scale").addEventListener("click", () => setLinear(!state.linear));
   $("traffic").addEventListener("click", keys.get("m")[1]);
   $("clocks").addEventListener("click", () => setClocks(!state.clocks));

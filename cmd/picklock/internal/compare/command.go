@@ -139,6 +139,7 @@ func (c *command) plan(cmd *cobra.Command, columns []string) (*comparison, error
 		return nil, err
 	}
 	t := newComparison(empty)
+	t.in = in
 	// Node's code runs on one thread. The plain build of a Go lock cannot preempt it.
 	if in.Pkg != nil && t.Rows[0].Lock.OfUser() && !guest.HasOneThread(in.Pkg.Name) {
 		words := append([]string{cli.ProgramName(), "run", "--in", in.Pkg.Name}, in.Pkg.Flags...)

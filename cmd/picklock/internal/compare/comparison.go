@@ -1,6 +1,9 @@
 package compare
 
-import "github.com/picklock-dev/picklock/scenarios/table"
+import (
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
+	"github.com/picklock-dev/picklock/scenarios/table"
+)
 
 // comparison is a table with the counterexamples that have been made of its cells.
 type comparison struct {
@@ -9,6 +12,8 @@ type comparison struct {
 	findings map[*table.Cell]*findings
 	// preemptingCommand tests the user's locks with preemptions. It is "" if the table has none with threads.
 	preemptingCommand string
+	// in has the user's locks, which the command that replays a counterexample must name.
+	in *source.LockSource
 }
 
 // findings are the counterexamples of one cell.
@@ -20,7 +25,7 @@ type findings struct {
 }
 
 func newComparison(t *table.Table) *comparison {
-	return &comparison{Table: t, findings: map[*table.Cell]*findings{}}
+	return &comparison{Table: t, findings: map[*table.Cell]*findings{}, in: &source.LockSource{}}
 }
 
 func (t *comparison) findingsOf(c *table.Cell) *findings {

@@ -18,6 +18,8 @@ type pageDetails struct {
 	ID, Lock, Fault, About, Effort, Cost string
 	Findings                             []pageFinding
 	Groups                               []pageGroup
+	// Further links to the cell's other counterexamples.
+	Further []pageLabel
 }
 
 // pageFinding is a bad result. Link leads to its counterexample, once that has been saved. An overlap also has
@@ -64,6 +66,11 @@ func (t *comparison) details(c *table.Cell, id, about string) pageDetails {
 	for _, r := range c.Results() {
 		if c.Bad[r] > 0 {
 			d.Findings = append(d.Findings, t.finding(c, r))
+		}
+	}
+	for _, other := range t.findingsOf(c).further {
+		if other.place != "" {
+			d.Further = append(d.Further, pageLabel{Text: other.name, Title: other.summary, Link: other.link(cli.ReportFile)})
 		}
 	}
 	return d

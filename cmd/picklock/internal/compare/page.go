@@ -22,6 +22,9 @@ import (
 //go:embed page.html
 var pageSource string
 
+//go:embed page.js
+var pageScript string
+
 // These widths give the figures type of about the size of the page's own. The race must be legible on a phone too.
 const (
 	pageFigureWidth = 110 * vg.Millimeter
@@ -29,10 +32,13 @@ const (
 )
 
 type pageData struct {
-	Theme   template.CSS
-	Intro   string
-	Columns []pageTerm
-	Rows    []pageRow
+	Theme  template.CSS
+	Script template.HTML
+	// ScriptDigest allows Script in the security policy.
+	ScriptDigest string
+	Intro        string
+	Columns      []pageTerm
+	Rows         []pageRow
 	// ByFault has the same cells as Rows. It is shown in their place, and is nil unless there are few locks.
 	ByFault  []pageFault
 	Race     *pageRace
@@ -42,6 +48,7 @@ type pageData struct {
 	Details  []pageDetails
 	Failures []string
 	Plots    []pagePlot
+	Downtime template.URL
 }
 
 type pageTerm struct{ Name, Phrase, About string }
@@ -97,6 +104,11 @@ type pagePlot struct {
 
 func (t *comparison) writePage(w io.Writer, plots []plot) (err error) {
 	page := pageData{Theme: template.CSS(theme.CSS), Intro: introduction, Summary: t.summary()}
+	page.Script, page.ScriptDigest = template.HTML("<script>"+pageScript+"</script>"), theme.Digest(pageScript)
+	page.Downtime, err = embeddedSVG(t.downtime().ForPaper(paperWidth))
+	if err != nil {
+		return err
+	}
 	for _, failure := range t.failures() {
 		page.Failures = append(page.Failures, visible.Line(failure))
 	}
@@ -115,7 +127,7 @@ func (t *comparison) writePage(w io.Writer, plots []plot) (err error) {
 		shown := pagePlot{Title: p.title, Note: p.note, Place: p.place}
 		if p.figure != nil {
 			shown.Method = p.figure.CaptionWithMethod()
-			shown.SVG, err = embeddedSVG(p.figure, pageFigureWidth)
+			shown.SVG, err = embeddedSVG(p.figure.ForPaper(pageFigureWidth, ""))
 			if err != nil {
 				return err
 			}
@@ -162,16 +174,17 @@ func (t *comparison) pageRace() (*pageRace, error) {
 	if saved.race == nil {
 		return nil, nil
 	}
-	svg, err := embeddedSVG(saved.race, pageRaceWidth)
+	svg, err := embeddedSVG(saved.race.ForPaper(pageRaceWidth, ""))
 	return &pageRace{
 		Lock: visible.Line(c.Lock.String()), Fault: cmp.Or(saved.workload, t.phraseOf(c)), Link: saved.link(cli.ReportFile),
 		Summary: saved.summary, SVG: svg,
 	}, err
 }
 
-func embeddedSVG(f *chart.Figure, width vg.Length) (template.URL, error) {
+// embeddedSVG puts a figure into the page, since a page that is served may load no file.
+func embeddedSVG(f *chart.Figure) (template.URL, error) {
 	var svg bytes.Buffer
-	err := f.ForPaper(width, "").WriteSVG(&svg)
+	err := f.WriteSVG(&svg)
 	return template.URL("data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString(svg.Bytes())), err
 }
 

@@ -52,7 +52,7 @@ func (t *comparison) publish(draft, folder string, drawn []plot) error {
 	err := t.writeFiles(draft, drawn)
 	if err == nil {
 		// The table is worth having even if a counterexample cannot be published.
-		err = cmp.Or(publishCounterexamples(staged, folder), tableKind.Publish(draft, folder))
+		err = cmp.Or(t.publishCounterexamples(staged, folder), tableKind.Publish(draft, folder))
 	}
 	if err != nil {
 		return cli.Internal(fmt.Errorf("cannot write the table to %s: %w", folder, err))
@@ -60,10 +60,12 @@ func (t *comparison) publish(draft, folder string, drawn []plot) error {
 	return nil
 }
 
-func publishCounterexamples(staged []counterexample, folder string) error {
+func (t *comparison) publishCounterexamples(staged []counterexample, folder string) error {
 	err := removeCounterexamples(folder)
 	for _, c := range staged {
-		err = cmp.Or(err, reports.Publish(c.staged, filepath.Join(folder, c.place)))
+		dir := filepath.Join(folder, c.place)
+		origin := reports.Origin{Command: t.in.Again("replay", dir), Listing: filepath.Join(folder, pageFile)}
+		err = cmp.Or(err, reports.Publish(c.staged, dir, origin))
 	}
 	return err
 }

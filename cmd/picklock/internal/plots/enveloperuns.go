@@ -69,7 +69,7 @@ func (e *envelopeCommand) publishRuns() (err error) {
 		if draft, dir := e.drafts[side], filepath.Join(e.folder, side); draft == "" {
 			err = reports.RemoveFolder(dir)
 		} else {
-			err = reports.Publish(draft, dir)
+			err = reports.Publish(draft, dir, reports.Origin{Command: e.flags.In.Again("replay", dir)})
 		}
 		if err != nil {
 			return cli.Internal(err)

@@ -8,20 +8,11 @@ import (
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/chart"
-	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
-// KeepOutcome writes the folder of a run that is over. It returns the story of how the property is violated, or any if
-// it is empty. Without a violation there is none, and the folder says that the property held, or the first that did.
-func KeepOutcome(
-	folder string, setup runner.Setup, outcome *runner.Outcome, property checker.Property,
-) (*story.Story, error) {
-	run := RunOf(setup, outcome, property)
-	return run.Story, WriteRun(folder, run)
-}
-
-// RunOf is what KeepOutcome writes.
+// RunOf has the files of a run that is over, with the story of how the property is violated, or any if it is empty.
+// Without a violation there is no story, and the files say that the property held, or the first that did.
 func RunOf(setup runner.Setup, outcome *runner.Outcome, property checker.Property) reports.Run {
 	choice, violated := outcome.Find(runner.Wanted{Property: property})
 	if !violated {
@@ -36,8 +27,8 @@ func RunOf(setup runner.Setup, outcome *runner.Outcome, property checker.Propert
 }
 
 // WriteRun writes the folder of a run, with its plots.
-func WriteRun(folder string, run reports.Run) error {
-	run.Plots = chart.WritePlots
+func WriteRun(folder string, run reports.Run, origin reports.Origin) error {
+	run.Plots, run.Origin = chart.WritePlots, origin
 	return reports.WriteFolder(folder, run)
 }
 

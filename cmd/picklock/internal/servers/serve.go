@@ -25,8 +25,8 @@ func NewServe() *cobra.Command {
 		Use:   "serve [DIR]",
 		Short: "Show runs in a browser",
 		Long: `Serve shows a directory of runs, by default ` + cli.OutputFolder + `, in a browser on this
-machine: an index by verdict, the progress of campaigns, and every file of a
-run. It writes nothing, and shows nothing outside the directory.`,
+machine: the tables, campaigns, runs and figures in it and below it, and all
+their files. It writes nothing, and shows nothing outside the directory.`,
 		Example: `  picklock serve
   picklock serve picklock-out --listen 127.0.0.1:0`,
 		Args: cobra.ArbitraryArgs,

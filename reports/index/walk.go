@@ -1,0 +1,114 @@
+package index
+
+import (
+	"bytes"
+	"io"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+)
+
+// Page is a result in a subfolder that has a page of its own.
+type Page struct{ Folder, About string }
+
+const (
+	// mostFolders limits the search in a directory that holds much else.
+	mostFolders = 100_000
+	// firstSeenFolder has stand-ins for the counterexamples of a campaign that is under way.
+	firstSeenFolder = "first-seen"
+	titleEnd        = ": runs</title>"
+)
+
+// IsTable reports whether "picklock compare" has written a folder. Its page has the name File.
+func IsTable(folder fs.FS, dir string) bool {
+	return has(folder, dir, "compare.csv") && has(folder, dir, File) && !IsPage(folder, path.Join(dir, File))
+}
+
+// IsPage reports whether a file is one that Write has made.
+func IsPage(folder fs.FS, name string) bool {
+	info, err := fs.Stat(folder, name)
+	if err != nil || !info.Mode().IsRegular() || !strings.HasPrefix(path.Base(name), "index") {
+		return false
+	}
+	file, err := folder.Open(name)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	head, _ := io.ReadAll(io.LimitReader(file, 2048)) // a page that cannot be read is none
+	return bytes.Contains(head, []byte(titleEnd))
+}
+
+func has(folder fs.FS, dir, name string) bool {
+	_, err := fs.Stat(folder, path.Join(dir, name))
+	return err == nil
+}
+
+// walk finds results at any depth by their files, since --out can put them anywhere.
+type walk struct {
+	scanner *Scanner
+	folder  fs.FS
+	index   *Index
+	visited int
+}
+
+// enter adds the results in the subfolders of dir, with runs in the order of their seeds.
+func (w *walk) enter(dir string) error {
+	names, err := folders(w.folder, dir)
+	if err != nil {
+		return err
+	}
+	slices.SortFunc(names, func(a, b string) int {
+		if len(a) != len(b) && strings.TrimRight(a, "0123456789") == strings.TrimRight(b, "0123456789") {
+			return len(a) - len(b) // seed-9 before seed-10
+		}
+		return strings.Compare(a, b)
+	})
+	for _, name := range names {
+		w.visited++
+		if len(w.index.Runs) == mostRuns || w.visited > mostFolders {
+			w.index.More = true
+			return nil
+		}
+		if name != firstSeenFolder && (name != shrunkFolder || !has(w.folder, dir, verdictFile)) {
+			w.visit(path.Join(dir, name))
+		}
+	}
+	return nil
+}
+
+func (w *walk) visit(dir string) {
+	x := w.index
+	verdict, notRun := fs.Stat(w.folder, path.Join(dir, verdictFile))
+	switch {
+	case notRun == nil:
+		x.Runs = append(x.Runs, w.scanner.run(w.folder, dir, verdict))
+	case IsTable(w.folder, dir):
+		x.Pages = append(x.Pages, Page{dir, "Each lock under each fault"})
+	case withoutNumber(path.Base(dir)) == "envelope":
+		x.addFigures(w.folder, dir, "Fault envelope of "+path.Dir(dir))
+	default:
+		if hasFigures(w.folder, dir) && !x.showsFigures(dir) {
+			x.addFigures(w.folder, dir, "Figures in "+dir)
+		}
+		if IsPage(w.folder, path.Join(dir, File)) {
+			x.Pages = append(x.Pages, Page{dir, "Index of runs"})
+		}
+		_ = w.enter(dir) // a subfolder that cannot be read must not hide the others
+	}
+}
+
+// showsFigures reports whether the figures of a folder are listed already. An entry includes its subfolders.
+func (x *Index) showsFigures(dir string) bool {
+	return slices.ContainsFunc(x.Figures, func(f Figures) bool { return f.Folder == dir || f.Folder == path.Dir(dir) })
+}
+
+// hasFigures looks for a plot with its data.
+func hasFigures(folder fs.FS, dir string) bool {
+	entries, _ := fs.ReadDir(folder, dir) // what cannot be read is not listed
+	return slices.ContainsFunc(entries, func(entry fs.DirEntry) bool {
+		kind, isPlot := strings.CutSuffix(entry.Name(), ".svg")
+		return isPlot && has(folder, dir, kind+".csv")
+	})
+}
