@@ -73,7 +73,7 @@ func unexcusedIn(t *testing.T, document string) map[checker.Property]checker.Res
 // expectSameSentences looks for the verdicts of a saved counterexample in its replay and on its pages.
 func expectSameSentences(t *testing.T, folder, dir string) {
 	t.Helper()
-	verdicts := regexp.MustCompile(`(Mutual exclusion|Linearizability) (is violated|holds):`)
+	verdicts := regexp.MustCompile(`(Mutual exclusion|Linearizability of the grants) (is violated|holds):`)
 	want := verdicts.FindAllString(read(t, filepath.Join(dir, "story.txt")), -1)
 	replayed, _ := run(t, folder, "replay", dir)
 	for name, text := range map[string]string{

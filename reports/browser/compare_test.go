@@ -16,7 +16,7 @@ func comparePage(t *testing.T) (address string) {
 	t.Helper()
 	dir := t.TempDir()
 	command := exec.CommandContext(t.Context(), "go", "run", "./cmd/picklock", "compare", "--plots=false", "--seeds", "1",
-		"--impl", "redis/getset-repaired,zk/go-zookeeper", "--out", dir)
+		"--impl", "redis/getset-repaired:tokens=counter", "--impl", "zk/go-zookeeper", "--out", dir)
 	command.Dir = "../.."
 	if out, err := command.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
