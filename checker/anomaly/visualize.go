@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -12,38 +11,51 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/internal/bounded"
-	"github.com/picklock-dev/picklock/checker/porcupinepage"
 )
 
-// Visualize writes Porcupine's page of an overlap, up to its grant. The model is the lock whose holds can expire if the
-// history is not linearizable, and otherwise that of mutual exclusion. A row for the server has the deciding expiry.
-// name gives the client of a grant.
-func (r *Report) Visualize(w io.Writer, caption porcupinepage.Caption, name func(history.Event) string) error {
+// Picture is Porcupine's search for an order, ready to be drawn.
+type Picture struct {
+	Model porcupine.Model
+	Info  porcupine.LinearizationInfo
+	// Rows names the clients, and Blamed is the position of the illegal grant among the operations.
+	Rows   []string
+	Blamed int
+}
+
+// Picture shows an overlap, up to its grant. The model is the lock whose holds can expire if the history is not
+// linearizable, and otherwise that of mutual exclusion. A row for the server has the deciding expiry.
+func (r *Report) Picture(clientOf func(history.Event) string) (p Picture, err error) {
 	model, operations, overlap := r.shownOverlap()
 	if overlap == nil {
-		return errors.New("the history has no overlap")
+		return p, errors.New("the history has no overlap")
 	}
-	model.DescribeOperation = func(input, _ any) string { return input.(operation).describe(name) }
+	model.DescribeOperation = func(input, _ any) string { return input.(operation).describe(clientOf) }
 	model.DescribeState = describeState
 
+	var processes []int
+	for _, o := range operations {
+		processes = append(processes, o.Input.(operation).hold.grant.Process)
+	}
+	slices.Sort(processes)
+	processes = slices.Compact(processes)
+	p = Picture{Model: model, Rows: make([]string, len(processes))}
 	for i := range operations {
 		op := operations[i].Input.(operation)
-		operations[i].ClientId = op.hold.grant.Process
+		row := slices.Index(processes, op.hold.grant.Process)
+		operations[i].ClientId, p.Rows[row] = row, clientOf(*op.hold.grant)
 		if !op.release && op.hold.grant.Index == overlap.LastGrant().Index {
-			caption.Blamed = i
+			p.Blamed = i
 		}
 	}
-	caption.Rows = porcupinepage.NameRows(operations, func(o porcupine.Operation) string {
-		return name(*o.Input.(operation).hold.grant)
-	})
 	result, info := bounded.Explain(model, operations)
 	if result != porcupine.Illegal {
-		return errors.New("the overlap has too many holders to draw")
+		return p, errors.New("the overlap has too many holders to draw")
 	}
 	if expiry, found := r.ExpiryIn(*overlap); found {
 		info.AddAnnotations([]porcupine.Annotation{r.annotationOf(expiry)})
 	}
-	return porcupinepage.Write(w, model, info, caption)
+	p.Info = info
+	return p, nil
 }
 
 // shownOverlap returns the model that an overlap violates, and the operations that show it.

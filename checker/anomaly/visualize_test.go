@@ -3,10 +3,15 @@ package anomaly
 import (
 	"io"
 
+	"github.com/anishathalye/porcupine"
+
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/checker/porcupinepage"
 )
 
 func visualize(r *Report, w io.Writer) error {
-	return r.Visualize(w, porcupinepage.Caption{}, func(grant history.Event) string { return grant.Node })
+	p, err := r.Picture(func(grant history.Event) string { return grant.Node })
+	if err != nil {
+		return err
+	}
+	return porcupine.Visualize(p.Model, p.Info, w)
 }

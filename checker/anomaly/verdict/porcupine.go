@@ -122,16 +122,20 @@ func (v Porcupine) clientNames() func(history.Event) string {
 
 // WritePage writes Porcupine's visualization. Its headline is the verdict of the model that is drawn.
 func (v Porcupine) WritePage(w io.Writer) error {
-	var caption porcupinepage.Caption
 	name, sentences := v.clientNames(), v.Sentences()
+	picture, err := v.Report.Picture(name)
+	if err != nil {
+		return err
+	}
+	caption := porcupinepage.Caption{Rows: picture.Rows, Blamed: picture.Blamed}
 	if v.Violation != nil {
 		caption.Headline, caption.Note = sentences[1], sentences[0]
-	} else if overlap := v.Overlap(); overlap != nil {
+	} else {
 		caption.Headline = sentences[0]
 		caption.Note = fmt.Sprintf("The picture shows only mutual exclusion, which the grant to %s violates. %s",
-			name(overlap.LastGrant()), sentences[1])
+			name(v.Overlap().LastGrant()), sentences[1])
 	}
-	return v.Report.Visualize(w, caption, name)
+	return porcupinepage.Write(w, picture.Model, picture.Info, caption)
 }
 
 // Results has Both in the form of verdict.json.
