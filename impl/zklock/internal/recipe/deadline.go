@@ -102,9 +102,10 @@ type Evidence struct {
 	Last Write // the write that was sent last
 
 	stalls     []stall
-	unreported []Write   // those that the leader may not have counted as activity yet
-	reports    [2]report // the latest, and the one before it for a write that was already under way
-	reported   time.Time // the leader has heard of the session at or after this time
+	unreported []Write // those that the leader may not have counted as activity yet
+	// reports has the latest first. A busy session adds one every T/40, and a write that takes T/4 needs an older one.
+	reports  [16]report
+	reported time.Time // the leader has heard of the session at or after this time
 }
 
 // AddWrite records a write whose reply has just arrived.
@@ -141,7 +142,8 @@ func (e *Evidence) AddHandshake(after time.Time) {
 
 func (e *Evidence) addReport(r report) {
 	if r.heard.After(e.reports[0].heard) {
-		e.reports = [2]report{r, e.reports[0]}
+		copy(e.reports[1:], e.reports[:])
+		e.reports[0] = r
 	}
 }
 

@@ -107,3 +107,19 @@ func TestOverlappingWritesProveOnlyTheFirstBound(t *testing.T) {
 		}
 	}
 }
+
+func TestOverlappingSlowWritesMoveTheDeadline(t *testing.T) {
+	timing := Timing{Lease: timeout}
+	for _, roundTrip := range []time.Duration{timeout / 100, timeout / 10, timeout / 6} {
+		var e Evidence
+		start := time.Unix(1, 0)
+		e.AddHandshake(start)
+		for sent := start; sent.Sub(start) < 5*timeout; sent = sent.Add(step) {
+			replied := sent.Add(roundTrip)
+			timing.AddWrite(&e, Write{sent, replied})
+			if !timing.ReportedDeadline(&e).After(replied.Add(step)) {
+				t.Fatalf("with round trips of %v, the deadline passes after %v", roundTrip, replied.Sub(start))
+			}
+		}
+	}
+}
