@@ -218,6 +218,19 @@ func TestServerThatKeepsEvictingIsAnError(t *testing.T) {
 	})
 }
 
+func TestWaiterOutlastsAnIsolatedEviction(t *testing.T) {
+	withEventfulLink(t, func(t *testing.T, e *eventfulLink) {
+		locks, _ := e.process()
+		e.evict()
+		if err := e.tryOnce("job"); !errors.Is(err, ErrGracePeriod) {
+			t.Errorf("a try gets %v", err)
+		}
+		time.Sleep(time.Hour)
+		e.evict()
+		wantWait(t, locks, "job", defaultLease)
+	})
+}
+
 // A replica is old and healthy, and has the replication ID of a primary that need not be.
 func TestReplicaDoesNotVouchForItsPrimary(t *testing.T) {
 	withEventfulLink(t, func(t *testing.T, e *eventfulLink) {

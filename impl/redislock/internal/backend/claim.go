@@ -34,6 +34,8 @@ type claim struct {
 	queued   bool          // an attempt may have left a place
 	refused  bool          // Redis has answered an attempt with a refusal
 
+	evictions string // the server's count when a recovery wait last refused it; empty before that
+
 	// unusedValue is that of the latest lock key with which the claim has failed to enter; see ledgerAcquireScript.
 	unusedValue string
 

@@ -171,8 +171,11 @@ func (c *claim) recoveryLeft(ctx context.Context, r report) (time.Duration, erro
 		return 0, err
 	}
 	left, evicting, begun := time.Duration(n[0])*time.Millisecond, n[1] == 1, n[2] == 1
+	// The series may consist of evictions that were months apart. A call that can wait first sees whether it goes on.
+	goesOn := c.mailbox.signal == nil || c.evictions != "" && c.evictions != evictions
+	c.evictions = evictions
 	switch {
-	case evicting:
+	case evicting && goesOn:
 		return 0, goredis.ErrEvicting
 	case left <= 0:
 		c.recovery.addSafe(r.state, c.Lease)
