@@ -5,7 +5,7 @@ seeds: 16
 settle: 1
 clients: 2
 program:
-  c1: [lock, unlock, wait 0.2 leases, lock, lead 2.5 leases, unlock, repeat 2]
+  c1: [lock, unlock, wait 0.2 leases, lock, lead 2.5 leases, unlock, repeat]
   c2: [wait 1..1.1 leases, lock, write, work 0.3 leases, write, unlock, repeat]
 faults: |
   slow c1-server by 0.08..0.25 leases for 2 leases at 0.15 leases
