@@ -54,6 +54,14 @@ func (t *comparison) ownFlaws(r table.Row) []*flaw {
 	return slices.DeleteFunc(t.flaws(r), (*flaw).ofServer)
 }
 
+// withoutFlaws is said of a row that has no flaws of its own.
+func withoutFlaws(r table.Row) string {
+	if slices.ContainsFunc(r.Applicable(), func(c *table.Cell) bool { return c.Survived() || c.Broken() }) {
+		return "No flaw of its own was found."
+	}
+	return "It was not tested, so its flaws are unknown."
+}
+
 // flaws groups the counterexamples of some rows. The flaws that need no fault come first, then the worst, and then
 // those that most faults showed.
 func (t *comparison) flaws(rows ...table.Row) (all []*flaw) {

@@ -160,6 +160,17 @@ func TestResultFitsTheTerminal(t *testing.T) {
 	}
 }
 
+func TestLockWithoutFlawsSaysSo(t *testing.T) {
+	made := sample([2]string{"a", "ok ok"}, [2]string{"b", "? F"}, [2]string{"c", "ok O"})
+	for i, want := range []string{"  No flaw of its own was found.\n", "  It was not tested", "  1. "} {
+		var out strings.Builder
+		terminal{out: &out}.writeRow(made, i)
+		if _, body, _ := strings.Cut(out.String()[1:], "\n"); !strings.HasPrefix(body, want) {
+			t.Errorf("got %q, want %q below the lock's name", &out, want)
+		}
+	}
+}
+
 func TestServerIsToldOnce(t *testing.T) {
 	made := sample([2]string{"a", "ok O"}, [2]string{"b", "O O"}, [2]string{"c", "ok ok"})
 	for _, c := range made.Applicable() {

@@ -58,6 +58,7 @@ type pageRow struct {
 	Notes             []string
 	Cells             [][]pageLabel
 	Flaws             []pageFlaw
+	WithoutFlaws      string
 }
 
 type pageFault struct {
@@ -144,7 +145,7 @@ func (t *comparison) addCells(page *pageData) {
 	for i, r := range t.Rows {
 		shown := pageRow{
 			ID: fmt.Sprint("lock:", i+1), Name: visible.Line(r.Lock.String()), Notes: t.notes(r), Heading: t.heading(i),
-			Flaws: pageFlaws(t.ownFlaws(r)),
+			Flaws: pageFlaws(t.ownFlaws(r)), WithoutFlaws: withoutFlaws(r),
 		}
 		for k, c := range r.Cells {
 			id := ""

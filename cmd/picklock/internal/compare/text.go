@@ -51,7 +51,11 @@ func (w terminal) writeRow(t *comparison, i int) {
 		title += ": " + strings.Join(notes, "; ")
 	}
 	w.paragraph(title, "    ")
-	for n, f := range t.ownFlaws(r) {
+	flaws := t.ownFlaws(r)
+	if len(flaws) == 0 {
+		w.wrap("  ", "  ", strings.Fields(withoutFlaws(r)))
+	}
+	for n, f := range flaws {
 		w.writeFlaw(fmt.Sprintf("%3d. ", n+1), f)
 	}
 	if t.printsCells() {
