@@ -50,7 +50,7 @@ func TestGivenCommands(t *testing.T) {
 		}
 		texts[name] = strings.ReplaceAll(string(text), "//\t", "    ")
 	}
-	for _, cmd := range newRoot(streams{}).Commands() {
+	for _, cmd := range append(newRoot(streams{}).Commands(), newRoot(streams{})) {
 		texts["the help of "+cmd.Name()] = "  " + strings.ReplaceAll(cmd.Example, "\n", "\n  ")
 	}
 	given := 0

@@ -24,8 +24,8 @@ func newList() *cobra.Command {
 	verbose := false
 	cmd := &cobra.Command{
 		Use:   "list [NAME]",
-		Short: "List scenarios and locks, or print one",
-		Long: `List prints a line for each scenario and built-in lock whose name contains NAME.
+		Short: "List locks and scenarios, or print one",
+		Long: `List prints a line for each built-in lock and scenario whose name contains NAME.
 
 The exact name of a scenario prints only its file. If a built-in scenario has
 the same name as one of the suite, write suite/NAME for the latter. The exact
@@ -58,6 +58,9 @@ func (l listed) isVariantOf(other listed) bool {
 const suiteSection = "THE SUITE, for user-supplied locks"
 
 func allListed() (all []listed) {
+	for _, e := range runner.Catalogue().List() {
+		all = append(all, listed{"LOCKS", e.Name, e.About, nil, func(out io.Writer) { listImplementation(out, e) }})
+	}
 	add := func(section string, some []*scenarios.Scenario) {
 		for _, s := range some {
 			all = append(all, listed{section, s.Name, s.About, s.Text, func(out io.Writer) { listScenario(out, s) }})
@@ -72,9 +75,6 @@ func allListed() (all []listed) {
 			writeWrapped(out, "  ", "", s.About)
 		}
 		all = append(all, listed{"THE COLUMNS of compare", s.Source, s.About, s.Text, details})
-	}
-	for _, e := range runner.Catalogue().List() {
-		all = append(all, listed{"LOCKS", e.Name, e.About, nil, func(out io.Writer) { listImplementation(out, e) }})
 	}
 	return all
 }

@@ -53,7 +53,8 @@ func newRoot(std streams) *cobra.Command {
 	root := &cobra.Command{
 		Use:           cli.ProgramName(),
 		Version:       version(),
-		Long:          "Picklock checks locks for mutual exclusion and linearizability. Try compare.",
+		Long:          "Picklock checks locks for mutual exclusion and linearizability. For example:",
+		Example:       "  picklock compare --impl published",
 		Args:          cobra.ArbitraryArgs,
 		SilenceErrors: true,
 		SilenceUsage:  true,
@@ -73,24 +74,21 @@ func newRoot(std streams) *cobra.Command {
 	root.SetHelpFunc(cli.WriteHelp)
 	root.SetHelpCommand(cli.NewHelp(root))
 	root.SetVersionTemplate("picklock {{.Version}}\n")
-	root.SuggestionsMinimumDistance = 2
 	root.CompletionOptions.HiddenDefaultCmd = true
 	cobra.EnableCommandSorting = false
 	for _, group := range []struct {
 		title    string
 		commands []*cobra.Command
 	}{
-		{"Test a lock", []*cobra.Command{
-			source.TakesPackage(compare.New), source.TakesPackage(newHunt), source.TakesPackage(newRun),
-			source.TakesPackage(newMerge), source.TakesPackage(plots.NewSweep), source.TakesPackage(plots.NewEnvelope),
-			newList(), starter.NewInit(),
+		{"Main commands", []*cobra.Command{
+			source.TakesPackage(compare.New), starter.NewInit(), source.TakesPackage(newRun),
+			source.TakesPackage(newHunt), source.TakesPackage(plots.NewSweep), source.TakesPackage(newReplay),
+			newExplain(), newList(),
 		}},
-		{"Understand a run", []*cobra.Command{
-			newExplain(), source.TakesPackage(newReplay), source.TakesPackage(newDebug), source.TakesPackage(newConfirm),
-			plots.NewPlot(), histories.NewExport(),
-		}},
-		{"Files and servers", []*cobra.Command{
-			servers.NewServe(), servers.NewServer(), plots.NewCalibrate(), histories.NewCheck(), histories.NewConvert(),
+		{"Other commands", []*cobra.Command{
+			servers.NewServe(), plots.NewPlot(), source.TakesPackage(plots.NewEnvelope), source.TakesPackage(newDebug),
+			source.TakesPackage(newConfirm), source.TakesPackage(newMerge), histories.NewCheck(),
+			histories.NewConvert(), histories.NewExport(), servers.NewServer(), plots.NewCalibrate(),
 			source.TakesPackage(source.NewWork),
 		}},
 	} {

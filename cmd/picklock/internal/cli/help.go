@@ -39,7 +39,7 @@ func WriteHelp(cmd *cobra.Command, _ []string) {
 		cmd.DisableFlagsInUseLine = true // they are listed
 		fmt.Fprintf(out, "Usage: %s\n\n%s\n\n%s\n", cmd.UseLine(), cmd.Example, cmd.Long)
 	} else {
-		fmt.Fprintln(out, cmd.Long)
+		fmt.Fprintf(out, "%s\n%s\n", cmd.Long, cmd.Example)
 	}
 	list := func(title, group string) {
 		fmt.Fprintf(out, "%s:\n", title)
@@ -63,18 +63,21 @@ func WriteHelp(cmd *cobra.Command, _ []string) {
 
 // UnknownCommand words the error about a word that is no command.
 func UnknownCommand(root *cobra.Command, word string) error {
-	near := root.SuggestionsFor(word)
+	suggested := root.SuggestionsFor(word) // prefixes and synonyms
 	if root.Flags().Lookup(word) != nil {
-		near = []string{"--" + word}
+		suggested = []string{"--" + word}
 	}
-	if len(near) > 0 {
-		return Usage("unknown command %q; did you mean %q?", word, near[0])
+	if len(suggested) > 0 {
+		return Usage("unknown command %q; did you mean %q?", word, suggested[0])
 	}
 	var names []string
 	for _, c := range root.Commands() {
 		if c.GroupID != "" {
 			names = append(names, c.Name())
 		}
+	}
+	if meant := near.Meant(word, names); meant != "" {
+		return Usage("unknown command %q; %s", word, meant)
 	}
 	return Usage("unknown command %q: want one of %s", word, strings.Join(names, ", "))
 }
