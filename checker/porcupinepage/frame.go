@@ -23,10 +23,11 @@ p { margin: 6px 0; color: #444; }
 const howToRead = "Each box is a call. The grey line is a legal order of some calls, and a red mark is a call that " +
 	"cannot come next. Point at a call to see the other orders."
 
-// showMark scrolls a wide picture to its mark.
+// showMark scrolls a wide picture to its mark. It does so only if needed, since that hides the names of the rows.
 const showMark = `
 const mark = document.querySelector('g:not(.hidden) > .linearization-invalid.linearization-point')
-document.querySelector('#canvas').scrollLeft = mark ? mark.getAttribute('x1') - innerWidth / 2 : 0`
+const markX = mark?.getAttribute('x1') ?? 0
+if (markX > innerWidth * 0.8) document.querySelector('#canvas').scrollLeft = markX - innerWidth / 2`
 
 const emptyNavigation = "<nav></nav>"
 
