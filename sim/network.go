@@ -513,6 +513,9 @@ func (m *Message) text() string {
 	case messageClass(m.kind) != messageData:
 		return messageNames[m.kind]
 	case m.Reply:
+		if redactor, redacts := m.Server().service.(Redactor); redacts {
+			return fmt.Sprintf("%q", redactor.Redact(m.raw))
+		}
 		return fmt.Sprintf("%q", m.raw)
 	}
 	var requests []string

@@ -41,6 +41,12 @@ type Announcer interface {
 	Unasked(segment []byte) bool
 }
 
+// Redactor is a Service whose replies can contain credentials.
+type Redactor interface {
+	// Redact returns a segment to a client as a trace may show it.
+	Redact(segment []byte) []byte
+}
+
 // Greeter is a Service whose connections begin with a request of another form than the later ones.
 type Greeter interface {
 	// DescribeFirst is Describe for the first request of a connection.

@@ -4,6 +4,7 @@ import (
 	"crypto/sha1"
 	"encoding/base64"
 	"net/netip"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -173,6 +174,14 @@ func masked(list []grant) []grant {
 		}
 	}
 	return hidden
+}
+
+// encodedDigest matches an identity on the wire: its scheme, the length of its name, its user and the digest.
+var encodedDigest = regexp.MustCompile(`(?s)(digest.{4}[^:]*:)[A-Za-z0-9+/]{27}=`)
+
+// Redact removes the digests of passwords from a reply to getACL, since a weak password can be found from its digest.
+func (*Machine) Redact(segment []byte) []byte {
+	return encodedDigest.ReplaceAll(segment, []byte("${1}(redacted)"))
 }
 
 // userOf is the name of a user without the digest.

@@ -44,6 +44,7 @@ var (
 	_ sim.Framer    = (*Machine)(nil)
 	_ sim.Announcer = (*Machine)(nil)
 	_ sim.Greeter   = (*Machine)(nil)
+	_ sim.Redactor  = (*Machine)(nil)
 )
 
 // NewMachine adds a ZooKeeper machine with an empty tree to a world.
