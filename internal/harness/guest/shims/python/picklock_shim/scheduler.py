@@ -103,8 +103,7 @@ class Task:
         self.timeout: float | None = None  # of its latest wait
         self.waits_for = 0  # the purpose of that wait
         self.done = self.preemptible = False
-        self.kills = self.empty_waits = self.polls = 0
-        self.variables: list[object] = []  # of a loop that polls an Event
+        self.kills = self.empty_waits = 0
         self.readings, self.polled = 0, 0.0  # of the clock since its last wait, and the seconds that those have taken
         self.carrier = _idle_carriers.pop() if _idle_carriers else _Carrier()
         machine.tasks.append(self)
@@ -189,7 +188,7 @@ def block(ready: Callable[[], object], timeout: float | None = None) -> bool:
     task = running
     if task is None or task.carrier.ident != get_ident():  # a finalizer between two runs
         raise Killed
-    task.readings, task.polled, task.polls = 0, 0.0, 0
+    task.readings, task.polled = 0, 0.0
     if not machine.ended:
         if timeout is not None and timeout <= 0:
             task.empty_waits += 1

@@ -3,18 +3,13 @@
 import _thread
 import _threading_local
 import contextvars
-import operator
 import queue
 import sys
 import threading
-import traceback
 from collections.abc import Callable
 from typing import Any
 
 from . import patch, scheduler, stacks
-
-_MOST_POLLS = 1_000_000
-_WATCHED_POLLS = 5040  # a multiple of the polls in a round of most loops
 
 
 class Lock:
@@ -39,27 +34,6 @@ class Lock:
     __enter__ = acquire
     __exit__ = release
     _at_fork_reinit = __init__
-
-
-def _is_set(event: threading.Event) -> bool:
-    """No other thread can set the event while this one polls it, so a loop that changes nothing would never end."""
-    if vars(event)["_flag"]:
-        return True
-    if task := scheduler.running:
-        task.polls += 1
-        if task.polls == _MOST_POLLS:
-            task.variables = _variables()
-        elif task.polls == _MOST_POLLS + _WATCHED_POLLS:
-            before, now = task.variables, _variables()
-            task.polls, task.variables = 0, []
-            if len(before) == len(now) and all(map(operator.is_, before, now)):
-                stacks.stop("abort 0 spin-loop", "a loop has polled an Event a million times without waiting")
-    return False
-
-
-def _variables() -> list[object]:
-    """Those of the functions that are polling. A loop over a batch changes some of them."""
-    return [value for frame, _ in traceback.walk_stack(sys._getframe(2)) for value in frame.f_locals.values()]
 
 
 def _task(thread: threading.Thread) -> scheduler.Task | None:
@@ -120,7 +94,6 @@ def spawn(function: Callable[..., object], args: tuple[Any, ...] = (), kwargs: A
 
 
 def install() -> None:
-    patch(threading.Event, is_set=_is_set)
     patch(threading.Thread, start=_start, join=_join, is_alive=_is_alive)
     patch(
         threading,
