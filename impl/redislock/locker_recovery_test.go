@@ -218,6 +218,28 @@ func TestServerThatKeepsEvictingIsAnError(t *testing.T) {
 	})
 }
 
+// With allkeys-lru, the server also evicts what the Lockers have noted about its evictions.
+func TestShortCallsOnAnEvictingServerNameTheSetting(t *testing.T) {
+	withEventfulLink(t, func(t *testing.T, e *eventfulLink) {
+		locks, _ := e.process()
+		e.evict()
+		for i := range 30 {
+			time.AfterFunc(time.Duration(i)*time.Second+time.Second/4, func() {
+				e.evict()
+				e.Del(recoveryKey)
+			})
+		}
+		for _, err := range []error{e.tryOnce("job"), locks.Do(within(t, time.Second/2), "job", noWork)} {
+			if !errors.Is(err, ErrGracePeriod) || !strings.Contains(err.Error(), "maxmemory-policy") {
+				t.Errorf("a short call gets %v", err)
+			}
+		}
+		if err := locks.Do(within(t, 2*defaultLease), "job", noWork); !errors.Is(err, goredis.ErrEvicting) {
+			t.Errorf("a waiter gets %v", err)
+		}
+	})
+}
+
 func TestWaiterOutlastsAnIsolatedEviction(t *testing.T) {
 	withEventfulLink(t, func(t *testing.T, e *eventfulLink) {
 		locks, _ := e.process()

@@ -34,7 +34,7 @@ type claim struct {
 	queued   bool          // an attempt may have left a place
 	refused  bool          // Redis has answered an attempt with a refusal
 
-	evictions string // the server's count when a recovery wait last refused it; empty before that
+	evictions evictionSeries
 
 	// unusedValue is that of the latest lock key with which the claim has failed to enter; see ledgerAcquireScript.
 	unusedValue string
@@ -127,12 +127,9 @@ func (c *claim) attempt(ctx context.Context, wait bool) (*locker.Grant, position
 	if reply.report.server == "" || at.rank > 0 { // the first waiter keeps the time for the others
 		return nil, at, locker.ErrTaken
 	}
-	at.ttl, err = c.recoveryLeft(ctx, reply.report)
-	switch {
-	case err != nil:
-		return nil, position{}, err
-	case at.ttl > 0:
-		return nil, at, ErrGracePeriod
+	at.ttl, err = c.recoveryRefusal(ctx, reply.report)
+	if err != nil {
+		return nil, at, err
 	}
 	return c.attempt(ctx, wait)
 }
@@ -261,7 +258,7 @@ func (c *claim) release(ctx context.Context) (gone bool, err error) {
 	}
 	if reply.report.server != "" {
 		// A Locker that gets all its holds by handoff would otherwise never learn that it may hand off too.
-		c.runtime.Go(func() { _, _ = c.recoveryLeft(c.runtime.Context, reply.report) })
+		c.runtime.Go(func() { _, _, _ = c.recoveryLeft(c.runtime.Context, reply.report) })
 	}
 	return err == nil && reply.value == int64(0) && !reply.resent, err
 }

@@ -2,6 +2,7 @@ package backend
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -67,6 +68,11 @@ type report struct {
 	// server is empty unless the state has prevented a grant. It changes with a start or a promotion. The replication ID
 	// would also change with a harmless event, such as a backup.
 	server string
+}
+
+func (r report) evictions() string {
+	_, count, _ := strings.Cut(r.state, ":")
+	return count
 }
 
 // recoveryScript returns {left, evicting, begun} for the server ARGV[1] with ARGV[2] evictions. left is how much of the
@@ -155,32 +161,64 @@ func (b *Backend) takeReport(reply any) (result any, r report) {
 	return fields[0], r
 }
 
-// recoveryLeft returns how much longer a state must last. If that is 0 or less, later scripts grant in that state.
-func (c *claim) recoveryLeft(ctx context.Context, r report) (time.Duration, error) {
-	slot, err := c.admit(ctx)
-	if err != nil {
+// errAfterEviction names the setting, since a call that is shorter than a lease cannot tell whether evictions go on.
+var errAfterEviction = fmt.Errorf("%w; the server has evicted keys, and each eviction starts that period again "+
+	"unless maxmemory-policy is noeviction", ErrGracePeriod)
+
+// evictionSeries is what one call has seen of a server's count of evictions.
+type evictionSeries struct {
+	count       string
+	first, last time.Time // when a count was first seen: the earliest of the series, and the present one
+}
+
+// observe returns for how long the count has been rising, with less than a lease between two changes.
+func (s *evictionSeries) observe(count string, now time.Time, lease time.Duration) time.Duration {
+	if count != s.count {
+		if s.count == "" || now.Sub(s.last) > lease {
+			s.first = now
+		}
+		s.count, s.last = count, now
+	}
+	return s.last.Sub(s.first)
+}
+
+// recoveryRefusal returns nil if the recovery wait is over, and otherwise the reason and the time that is left.
+func (c *claim) recoveryRefusal(ctx context.Context, r report) (time.Duration, error) {
+	left, evicting, err := c.recoveryLeft(ctx, r)
+	if err != nil || left <= 0 {
 		return 0, err
 	}
-	_, evictions, _ := strings.Cut(r.state, ":")
+	// The server's series may consist of evictions that were months apart, and can itself be evicted. So a call that
+	// can wait relies on what it sees.
+	rising := c.evictions.observe(r.evictions(), c.runtime.Clock.Now(), c.Lease)
+	switch {
+	case rising >= c.Lease || evicting && c.mailbox.signal == nil:
+		return 0, goredis.ErrEvicting
+	case r.evictions() != "0":
+		return left, errAfterEviction
+	}
+	return left, ErrGracePeriod
+}
+
+// recoveryLeft returns how much longer a state must last. If that is 0 or less, later scripts grant in that state.
+func (c *claim) recoveryLeft(ctx context.Context, r report) (left time.Duration, evicting bool, err error) {
+	slot, err := c.admit(ctx)
+	if err != nil {
+		return 0, false, err
+	}
 	n, err := call(ctx, c.Backend, func(ctx context.Context) ([]int64, error) {
 		defer slot.release()
 		keys := []string{c.Prefix + "recovery"}
-		return c.scripts.recovery.Numbers(ctx, c.redis, 3, keys, r.server, evictions, goredis.Millis(c.Lease))
+		return c.scripts.recovery.Numbers(ctx, c.redis, 3, keys, r.server, r.evictions(), goredis.Millis(c.Lease))
 	}, nil)
 	if err != nil {
-		return 0, err
+		return 0, false, err
 	}
 	left, evicting, begun := time.Duration(n[0])*time.Millisecond, n[1] == 1, n[2] == 1
-	// The series may consist of evictions that were months apart. A call that can wait first sees whether it goes on.
-	goesOn := c.mailbox.signal == nil || c.evictions != "" && c.evictions != evictions
-	c.evictions = evictions
-	switch {
-	case evicting && goesOn:
-		return 0, goredis.ErrEvicting
-	case left <= 0:
+	if left <= 0 {
 		c.recovery.addSafe(r.state, c.Lease)
-	case begun:
-		c.runtime.Warn("free locks wait, because Redis may have lost keys", "wait", left, "evicted_keys", evictions)
+	} else if begun {
+		c.runtime.Warn("free locks wait, because Redis may have lost keys", "wait", left, "evicted_keys", r.evictions())
 	}
-	return left, nil
+	return left, evicting, nil
 }

@@ -43,7 +43,7 @@ func (b *Backend) await(ctx context.Context, name string) (_ *locker.Grant, resu
 			}
 			failure, failures, previous, subscribed = nil, 0, at, c.wakeups.connect() && !at.poll
 			pause, c.failingSince = c.pause(at, stalls, subscribed), time.Time{}
-		case err == ErrGracePeriod: // each attempt prolongs the claim's key or its place
+		case err == ErrGracePeriod || err == errAfterEviction: // each attempt prolongs the claim's key or its place
 			failure, failures, c.failingSince = nil, 0, time.Time{}
 			pause = min(pause, cmp.Or(at.ttl, pause))
 		case goredis.Permanent(err):
