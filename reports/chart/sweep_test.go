@@ -92,7 +92,7 @@ func TestSweepPlots(t *testing.T) {
 	}
 	f, err := totalsOf(runs).Draw("throughput")
 	want := "Seeds 1-2, 12 runs, 1 unfinished and excluded, 1 with a violation of any property; configuration "
-	if err != nil || !strings.Contains(f.caption, want) {
+	if err != nil || !strings.Contains(f.CaptionWithMethod(), want) {
 		t.Errorf("the caption does not say %q: %v", want, err)
 	}
 	// The order in which runs come must not matter within a lock.
