@@ -14,6 +14,6 @@ func TestPreemptionAtEachLine(t *testing.T) {
 		"WaiterCountedLate":     race("retry_test.go:38", "retry_test.go:34"),
 		"WaiterCountedFirst":    passes,
 		"ReleaseLeavesWatchdog": race(`watchdog_test.go:\d+`, "watchdog_test.go:27"),
-		"ReleaseAwaitsWatchdog": passes,
+		"ReleaseAwaitsWatchdog": `--- PASS`,
 	})
 }

@@ -14,7 +14,7 @@ import (
 // watchdog tests a renewing lock that starts a goroutine unless one is running. It is correct only if Unlock waits for
 // that goroutine: otherwise the next hold can find the old one still running, and is never renewed.
 func watchdog(t *testing.T, waits bool, locker func() sync.Locker) {
-	picklock.Test(t, picklock.Lock{Lease: time.Second, Renews: true, New: func(m *picklock.Machine) (picklock.Mutex, error) {
+	picklock.Test(t, picklock.Lock{Lease: time.Second, Renews: true, Known: noDeadline, New: func(m *picklock.Machine) (picklock.Mutex, error) {
 		l := &Lock{Client: m.Redis(), Key: m.Key(), Lease: m.Lease(), NewToken: rand.Text}
 		var running atomic.Bool
 		var group sync.WaitGroup
@@ -51,6 +51,11 @@ func watchdog(t *testing.T, waits bool, locker func() sync.Locker) {
 		return picklock.Mutex{Lock: lock, Unlock: unlock}, nil
 	}})
 }
+
+var noDeadline = []picklock.Defect{{
+	Name: "overlap/outlived/no-deadline", Signatures: "unattributed", Needs: "a fault",
+	Reason: "a deadline would make the hold without a watchdog harmless",
+}}
 
 type slot chan bool
 
