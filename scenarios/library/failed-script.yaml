@@ -7,7 +7,7 @@ program:
   c1: [lock for 1s, write, work 50ms, unlock until answered]
   others: [wait 20ms..100ms, lock for 4s, write, work 20ms..50ms, write, unlock until answered, repeat 2]
 faults: |
-  fail script of c1>redis at write #1..3 on c1 before EVAL
+  fail script of c1>redis at write #1..4 on c1 before EVAL
 heal: 300ms
 until: 3s
 grace: 500ms
