@@ -10,25 +10,25 @@ var generalRepairs = []Repair{
 	{
 		"overlap/unknown/* leader/unknown/turns leader/unknown/leader-changed",
 		nil,
-		"No known cause fits the run. Mutual exclusion needs one name for all callers, one atomic request that " +
+		"No other name fits the run. Mutual exclusion needs one name for all callers, one atomic request that " +
 			"takes it, and callers that go on only while they hold it.",
 	},
 	{
 		"data/unknown/* period/unknown/*",
 		nil,
-		"No known cause fits the run. No outdated read was found. Writes can also interleave, or a call can end " +
+		"No other name fits the run. No outdated read was found. Writes can also interleave, or a call can end " +
 			"between two of them.",
 	},
 	{
 		"stuck/unknown/* leader/unknown/*",
 		nil,
-		"No known cause fits the run. Its counterexample shows what was on the server, and where the calls were " +
+		"No other name fits the run. Its counterexample shows what was on the server, and where the calls were " +
 			"waiting.",
 	},
 	{
 		"lease/unknown/*",
 		nil,
-		"No known cause fits the run. A safe renewal verifies the owner and sets a full lease, and its refusal ends " +
+		"No other name fits the run. A safe renewal verifies the owner and sets a full lease, and its refusal ends " +
 			"the hold.",
 	},
 	{
@@ -51,7 +51,7 @@ var generalRepairs = []Repair{
 	{
 		"errors/unknown/* query/unknown/* code/unknown/*",
 		nil,
-		"No known cause fits the run. Its counterexample shows the call's result and the server's last reply.",
+		"No other name fits the run. Its counterexample shows the call's result and the server's last reply.",
 	},
 }
 
