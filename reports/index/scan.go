@@ -112,6 +112,9 @@ func (s *Scanner) scan(folder fs.FS) (*Index, error) {
 	if err := x.figures(folder); err != nil {
 		return nil, err
 	}
+	if IsTable(folder, ".") {
+		x.Pages = append(x.Pages, Page{".", aboutTable})
+	}
 	w := walk{scanner: s, folder: folder, index: x}
 	if err := w.enter("."); err != nil {
 		return nil, err

@@ -17,7 +17,10 @@ const (
 	mostFolders = 100_000
 	// firstSeenFolder has stand-ins for the counterexamples of a campaign that is under way.
 	firstSeenFolder = "first-seen"
+	tableRunsFolder = "runs"
 	titleEnd        = ": runs</title>"
+	plotSignature   = "Plotinum VG"
+	aboutTable      = "Each lock under each fault"
 )
 
 // IsTable reports whether "picklock compare" has written a folder. Its page has the name File.
@@ -25,10 +28,21 @@ func IsTable(folder fs.FS, dir string) bool {
 	return has(folder, dir, "compare.csv") && has(folder, dir, File) && !IsPage(folder, path.Join(dir, File))
 }
 
+// IsOnlyTable reports whether no index of runs stands beside a folder's table.
+func IsOnlyTable(folder fs.FS) bool {
+	names, _ := fs.Glob(folder, "index-*.html") // the pattern is valid
+	return IsTable(folder, ".") && !slices.ContainsFunc(names, func(name string) bool { return IsPage(folder, name) })
+}
+
 // IsPage reports whether a file is one that Write has made.
 func IsPage(folder fs.FS, name string) bool {
+	return strings.HasPrefix(path.Base(name), "index") && startHas(folder, name, titleEnd)
+}
+
+// startHas reports whether a regular file has some text near its start.
+func startHas(folder fs.FS, name, text string) bool {
 	info, err := fs.Stat(folder, name)
-	if err != nil || !info.Mode().IsRegular() || !strings.HasPrefix(path.Base(name), "index") {
+	if err != nil || !info.Mode().IsRegular() {
 		return false
 	}
 	file, err := folder.Open(name)
@@ -36,8 +50,8 @@ func IsPage(folder fs.FS, name string) bool {
 		return false
 	}
 	defer file.Close()
-	head, _ := io.ReadAll(io.LimitReader(file, 2048)) // a page that cannot be read is none
-	return bytes.Contains(head, []byte(titleEnd))
+	head, _ := io.ReadAll(io.LimitReader(file, 2048)) // a file that cannot be read has nothing
+	return bytes.Contains(head, []byte(text))
 }
 
 func has(folder fs.FS, dir, name string) bool {
@@ -71,7 +85,8 @@ func (w *walk) enter(dir string) error {
 			w.index.More = true
 			return nil
 		}
-		if name != firstSeenFolder && (name != shrunkFolder || !has(w.folder, dir, verdictFile)) {
+		ofTable := name == tableRunsFolder && IsTable(w.folder, dir)
+		if !ofTable && name != firstSeenFolder && (name != shrunkFolder || !has(w.folder, dir, verdictFile)) {
 			w.visit(path.Join(dir, name))
 		}
 	}
@@ -85,7 +100,7 @@ func (w *walk) visit(dir string) {
 	case notRun == nil:
 		x.Runs = append(x.Runs, w.scanner.run(w.folder, dir, verdict))
 	case IsTable(w.folder, dir):
-		x.Pages = append(x.Pages, Page{dir, "Each lock under each fault"})
+		x.Pages = append(x.Pages, Page{dir, aboutTable})
 	case withoutNumber(path.Base(dir)) == "envelope":
 		x.addFigures(w.folder, dir, "Fault envelope of "+path.Dir(dir))
 	default:
@@ -104,11 +119,11 @@ func (x *Index) showsFigures(dir string) bool {
 	return slices.ContainsFunc(x.Figures, func(f Figures) bool { return f.Folder == dir || f.Folder == path.Dir(dir) })
 }
 
-// hasFigures looks for a plot with its data.
+// hasFigures looks for a plot of gonum/plot with its data. Other pictures are the user's, and stay off the index.
 func hasFigures(folder fs.FS, dir string) bool {
 	entries, _ := fs.ReadDir(folder, dir) // what cannot be read is not listed
 	return slices.ContainsFunc(entries, func(entry fs.DirEntry) bool {
 		kind, isPlot := strings.CutSuffix(entry.Name(), ".svg")
-		return isPlot && has(folder, dir, kind+".csv")
+		return isPlot && has(folder, dir, kind+".csv") && startHas(folder, path.Join(dir, entry.Name()), plotSignature)
 	})
 }

@@ -75,7 +75,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case !ok:
 		http.NotFound(w, r)
-	case (name == "." || name == index.File) && index.IsTable(h.root.FS(), "."):
+	case name == "." && index.IsOnlyTable(h.root.FS()), name == index.File && index.IsTable(h.root.FS(), "."):
 		h.serveFile(w, r, index.File)
 	case name == "." || name == index.File || index.IsPage(h.root.FS(), name):
 		h.serveIndex(w, r, path.Dir(name))

@@ -132,6 +132,30 @@ func TestFolders(t *testing.T) {
 	}
 }
 
+func TestRunsBesideATable(t *testing.T) {
+	h, dir := folder(t)
+	write := func(name, text string) {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	write("compare.csv", "")
+	write("index.html", "the table")
+	if got := body(t, ask(h, http.MethodGet, "/")); got != "the table" {
+		t.Errorf("a table alone is served as %q", got)
+	}
+	if err := index.Write(dir); err != nil {
+		t.Fatal(err)
+	}
+	got := body(t, ask(h, http.MethodGet, "/"))
+	if !strings.Contains(got, "seed-5/report.html") || !strings.Contains(got, `index.html">Each lock`) {
+		t.Errorf("the first page lacks the run or the table:\n%s", got)
+	}
+	if got := body(t, ask(h, http.MethodGet, "/index.html")); got != "the table" {
+		t.Errorf("the table is served as %q", got)
+	}
+}
+
 // leaving are paths that lead out of the folder, are hidden, or are none.
 var leaving = []string{
 	"/../secret.txt", "/..%2fsecret.txt", "/%2e%2e/secret.txt", "/%2e%2e%2fsecret.txt", "/a/../../secret.txt",
