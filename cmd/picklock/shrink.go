@@ -57,6 +57,7 @@ func (r *replayCommand) shrinkReplay(cmd *cobra.Command, name string) error {
 	if info, err := os.Stat(name); err == nil && !info.IsDir() {
 		folder = filepath.Dir(name)
 	}
+	folder = cli.BehindLatest(folder)
 	out, err := cli.ResultFolder(cmd, filepath.Join(folder, cli.ShrunkFolder), reports.Replaceable)
 	if err != nil {
 		return err
@@ -72,7 +73,11 @@ func (r *replayCommand) shrinkReplay(cmd *cobra.Command, name string) error {
 	if played.OtherPattern {
 		shrink.Wanted = played.Choice.Wanted()
 	}
-	return r.shrinking.shrink(cmd, shrink, name, out, "")
+	indexed := ""
+	if !cmd.Flags().Changed("out") {
+		indexed = cli.IndexedIn(folder)
+	}
+	return r.shrinking.shrink(cmd, shrink, name, out, indexed)
 }
 
 // sameFolder reports whether two names mean one folder that is there.

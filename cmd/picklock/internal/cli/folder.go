@@ -81,5 +81,24 @@ func HoldsRuns(dir string) bool {
 // LatestLink is the link to the run that was written last.
 const LatestLink = "latest"
 
+// BehindLatest replaces the link LatestLink at the end of a path with its target, since the next run will move it.
+func BehindLatest(folder string) string {
+	folder = filepath.Clean(folder)
+	target, err := os.Readlink(folder)
+	if err != nil || filepath.Base(folder) != LatestLink || filepath.IsAbs(target) {
+		return folder
+	}
+	return filepath.Join(filepath.Dir(folder), target)
+}
+
+// IndexedIn is the directory whose index lists a run at the place that SeedFolder gives it, or "".
+func IndexedIn(folder string) string {
+	out := filepath.Join(folder, "..", "..", "..")
+	if !strings.HasPrefix(filepath.Base(folder), "seed-") || !index.Exists(out) {
+		return ""
+	}
+	return out
+}
+
 // ShrunkFolder is where a shrunk run goes, in the folder of the run that was shrunk.
 const ShrunkFolder = "shrunk"
