@@ -23,8 +23,7 @@ func failureOf(t task, outcome *runner.Outcome, one *Tally) (f failure, fails bo
 	if _, f.crashed = errors.AsType[*lockcode.Crash](outcome.Err); f.crashed || outcome.Err != nil {
 		return f, f.crashed
 	}
-	if i := slices.IndexFunc(one.Defects, func(d Defect) bool { return d.Property != Leaks }); i >= 0 {
-		d := one.Defects[i]
+	if d, named := one.leadingDefect(t.accepts); named {
 		f.name, f.property = d.Name, d.Property
 		return f, !t.accepts(d)
 	}

@@ -73,20 +73,32 @@ func unexpected(one *Tally, e scenarios.Expectation) (violated []checker.Propert
 	return violated
 }
 
-// defectOf names a failing seed by its fully traced rerun. If that passed, the first run has to do without evidence.
-func defectOf(seed uint64, first, rerun *runner.Outcome, violated []checker.Property) (Defect, bool) {
+// defectsOf names a failing seed by its fully traced rerun. If that passed, the first run has to do without evidence.
+func defectsOf(seed uint64, first, rerun *runner.Outcome, violated []checker.Property) (all []Defect) {
 	for _, outcome := range []*runner.Outcome{rerun, first} {
-		if outcome.Err != nil {
+		if outcome.Err != nil || len(all) > 0 {
 			continue
 		}
-		if choice, found := outcome.Defect(func(p checker.Property) bool { return slices.Contains(violated, p) }); found {
+		for i, choice := range outcome.Defects(func(p checker.Property) bool { return slices.Contains(violated, p) }) {
 			d := newDefect(choice.Defect, seed, choice.Property)
-			d.Hash, d.Properties = first.Hash, violated
+			if d.Hash = first.Hash; i == 0 { // the first stands for all that the seed violates
+				d.Properties = violated
+			}
 			d.assess(outcome, choice.Violation)
-			return d.withVariant(), true
+			all = append(all, d.withVariant())
 		}
 	}
-	return Defect{}, false
+	return all
+}
+
+// leadingDefect picks a defect of one seed other than a leak: one that does not pass, if there is any.
+func (t *Tally) leadingDefect(passes func(Defect) bool) (leading Defect, found bool) {
+	for _, d := range t.Defects {
+		if d.Property != Leaks && (!found || passes(leading) && !passes(d)) {
+			leading, found = d, true
+		}
+	}
+	return leading, found
 }
 
 func (t *Tally) findDefect(name string) (int, bool) {

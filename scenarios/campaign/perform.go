@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -90,9 +89,10 @@ func (a *answer) addCrash(t task, seed uint64, crash *lockcode.Crash) {
 	a.join(&one)
 }
 
-// passesOver reports whether a search disregards a seed's violations, because its defect is accepted.
+// passesOver reports whether a search disregards a seed's violations, because its defects are accepted.
 func (t task) passesOver(one *Tally) bool {
-	return slices.ContainsFunc(one.Defects, func(d Defect) bool { return d.Property != Leaks && t.goesOnAfter(d) })
+	d, named := one.leadingDefect(t.goesOnAfter)
+	return named && t.goesOnAfter(d)
 }
 
 // run runs one seed and counts what it shows. It runs it twice if so asked, and if it shows what no seed before it has
@@ -130,12 +130,13 @@ func (p performer) run(setup runner.Setup, t task) (*runner.Outcome, Tally) {
 		one.Unstable = remark(setup.Seed, "")
 	}
 	if len(violated) > 0 {
-		var d Defect
 		named := false
 		err := panics.Catch(func() {
-			d, named = defectOf(setup.Seed, outcome, again, violated)
-			if named && !t.accepts(d) {
-				d = p.withFewerFaults(d, setup, again, t.FailOn)
+			for _, d := range defectsOf(setup.Seed, outcome, again, violated) {
+				if named = true; !t.accepts(d) {
+					d = p.withFewerFaults(d, setup, again, t.FailOn)
+				}
+				one.joinDefect(d)
 			}
 		})
 		if err != nil {
@@ -143,7 +144,6 @@ func (p performer) run(setup runner.Setup, t task) (*runner.Outcome, Tally) {
 		} else if !named {
 			return outcome, failed(setup.Seed, fmt.Sprintf("its violation of %s could not be named", violated[0]))
 		}
-		one.joinDefect(d)
 	}
 	return outcome, one
 }

@@ -31,6 +31,23 @@ func (o *Outcome) Defect(counts func(checker.Property) bool) (choice Choice, fou
 	return choice, true
 }
 
+// Defects is the choice of Defect, and after it a missing deadline that the run shows too. That is a mistake of its
+// own, and the lost lease that it needs often brings out another defect in each such run.
+func (o *Outcome) Defects(counts func(checker.Property) bool) []Choice {
+	choice, found := o.Defect(counts)
+	if !found {
+		return nil
+	}
+	candidates := cause.Candidates(o.Verdicts, counts, 1)
+	i := slices.IndexFunc(candidates, func(v cause.Violated) bool { return v.Violation.Overdue != nil })
+	if i >= 0 && choice.Violation.Overdue == nil {
+		if overdue := o.namer()(candidates[i]); cause.HasCause(overdue.Defect.Name) {
+			return []Choice{choice, overdue}
+		}
+	}
+	return []Choice{choice}
+}
+
 func (o *Outcome) findDefect(w Wanted) (Choice, bool) {
 	name := o.namer()
 	for _, v := range cause.Candidates(o.Verdicts, w.Covers, 0) {

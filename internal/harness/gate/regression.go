@@ -81,8 +81,8 @@ func (g *gate) replay(c RegressionCase) (Replay, error) {
 		r.Passed, r.Remark = run.AsPinned, run.Text
 		return r, nil
 	}
-	choice, fails := outcome.Defect(nil)
-	if !fails {
+	choices := outcome.Defects(nil)
+	if len(choices) == 0 {
 		if i := slices.Index(outcome.Strikes, 0); i >= 0 {
 			r.Remark = fmt.Sprintf("passes, but its fault %q was not injected; that is expected if a fix removed the request",
 				outcome.Plan[i])
@@ -90,8 +90,11 @@ func (g *gate) replay(c RegressionCase) (Replay, error) {
 		r.Passed = true
 		return r, nil
 	}
-	if r.Remark, r.Passed = accepts(g.entriesOf(c.Implementation), choice.Defect); !r.Passed {
-		g.warn(panics.Catch(func() { r.Story = artifact.Story(outcome, choice).String() }))
+	for _, choice := range choices {
+		if r.Remark, r.Passed = accepts(g.entriesOf(c.Implementation), choice.Defect); !r.Passed {
+			g.warn(panics.Catch(func() { r.Story = artifact.Story(outcome, choice).String() }))
+			break
+		}
 	}
 	return r, nil
 }
