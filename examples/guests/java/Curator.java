@@ -7,12 +7,15 @@ import org.apache.curator.framework.recipes.locks.InterProcessReadWriteLock;
 import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreV2;
 import org.apache.curator.framework.recipes.locks.Lease;
 import org.apache.curator.retry.ExponentialBackoffRetry;
+import picklock.Known;
 import picklock.Lock;
 import picklock.Machine;
 import picklock.Options;
 
 /** The lock recipes of Apache Curator. */
 public class Curator {
+    static final String NO_LISTENER = "without a listener, a partitioned holder outlives its session";
+
     private static CuratorFramework client; // one for each machine, like every static field
 
     static synchronized CuratorFramework connect(Machine m) {
@@ -24,7 +27,8 @@ public class Curator {
         return client;
     }
 
-    @Options(zookeeper = true, reentrant = true)
+    @Options(zookeeper = true, reentrant = true, known = @Known(name = "overlap/outlived/no-deadline",
+            seeds = 11, signatures = "unattributed", needs = "a severe fault", reason = NO_LISTENER))
     public static class Mutex implements Lock {
         private final InterProcessMutex mutex;
 
@@ -70,7 +74,8 @@ public class Curator {
         }
     }
 
-    @Options(zookeeper = true, readWrite = true)
+    @Options(zookeeper = true, readWrite = true, known = @Known(name = "overlap/outlived/no-deadline",
+            seeds = 11, signatures = "unattributed", needs = "a severe fault", reason = NO_LISTENER))
     public static class ReadWrite implements Lock {
         private final InterProcessReadWriteLock locks;
 
@@ -99,7 +104,8 @@ public class Curator {
         }
     }
 
-    @Options(zookeeper = true, permits = 2)
+    @Options(zookeeper = true, permits = 2, known = @Known(name = "overlap/outlived/no-deadline",
+            seeds = 14, signatures = "unattributed", needs = "a fault", reason = NO_LISTENER))
     public static class Semaphore implements Lock {
         private final InterProcessSemaphoreV2 semaphore;
         private Lease permit;

@@ -20,6 +20,7 @@ public class RedissonLocks {
     static final String QUEUED = "a waiter that has gone keeps its place until its wait is over (RedissonFairLock.java:153)";
     static final String ADDED_TTL = "each re-entry adds a lease, and waiters sleep that long (RedissonWriteLock.java:55)";
     static final String NOT_PARKED = "a writer's release wakes only waiters that are parked (LockPubSub.java:50)";
+    static final String NOT_TOLD = "a holder is not told when its renewals fail (LockTask.java:82)";
     static final String CLIENT_TIME = "the client dates a permit (RedissonPermitExpirableSemaphore.java:382)";
 
     private static RedissonClient client; // one for each machine, like every static field
@@ -39,6 +40,8 @@ public class RedissonLocks {
 
     /** The watchdog renews it. */
     @Options(lease = LEASE, renews = true, reentrant = true, known = {
+        @Known(name = "overlap/outlived/no-deadline", seeds = 56, signatures = "unattributed", needs = "a fault",
+                reason = NOT_TOLD),
         @Known(name = "stuck/leaked/renewed", seeds = 31, reason = INTERRUPTED),
         @Known(name = "overlap/unrenewed/too-late", seeds = 1, reason = STALE_RENEWAL)})
     public static class Watched implements Lock {
@@ -64,6 +67,8 @@ public class RedissonLocks {
     }
 
     @Options(lease = LEASE, renews = true, reentrant = true, fair = true, known = {
+        @Known(name = "overlap/outlived/no-deadline", seeds = 46, signatures = "unattributed", needs = "a fault",
+                reason = NOT_TOLD),
         @Known(name = "stuck/leaked/renewed", seeds = 26, reason = INTERRUPTED),
         @Known(name = "stuck/leaked/crash", seeds = 20, reason = QUEUED),
         @Known(name = "stuck/leaked/lost-reply", seeds = 5, reason = QUEUED),
@@ -76,6 +81,8 @@ public class RedissonLocks {
     }
 
     @Options(lease = LEASE, renews = true, reentrant = true, readWrite = true, known = {
+        @Known(name = "overlap/outlived/no-deadline", seeds = 75, signatures = "unattributed", needs = "a fault",
+                reason = NOT_TOLD),
         @Known(name = "stuck/asleep/no-retry", seeds = 31, reason = ADDED_TTL),
         @Known(name = "stuck/asleep/notified", seeds = 1, reason = NOT_PARKED),
         @Known(name = "stuck/leaked/renewed", seeds = 35, reason = INTERRUPTED),

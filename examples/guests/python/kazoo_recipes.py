@@ -8,6 +8,12 @@ from kazoo.exceptions import LockTimeout
 client = None  # one for each machine, like every global variable
 starting = threading.Lock()
 
+NO_DEADLINE = {
+    "name": "overlap/outlived/no-deadline",
+    "signatures": "unattributed",
+    "reason": "without a listener, a partitioned holder outlives its session",
+}
+
 
 def connect(m):
     global client
@@ -26,6 +32,7 @@ def acquire(recipe, call):
 
 class Lock:
     zookeeper = True
+    known = ({**NO_DEADLINE, "seeds": 11, "needs": "a severe fault"},)
 
     def __init__(self, m):
         self.mutex = connect(m).Lock(m.key)
@@ -52,6 +59,7 @@ class ReadWrite(Lock):
 
 class Semaphore(Lock):
     permits = 2
+    known = ({**NO_DEADLINE, "seeds": 14, "needs": "a fault"},)
 
     def __init__(self, m):
         self.mutex = connect(m).Semaphore(m.key, max_leases=m.permits)
