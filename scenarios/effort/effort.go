@@ -10,18 +10,22 @@ import (
 // Variable names a file to which every process appends a line for each simulation: its requests, events and scenario.
 const Variable = "PICKLOCK_EFFORT_LOG"
 
-var path = os.Getenv(Variable)
+// The file is opened at the start, since a worker that has confined itself could not do so.
+var log, errOpen = open(os.Getenv(Variable))
+
+func open(path string) (*os.File, error) {
+	if path == "" {
+		return nil, nil
+	}
+	return os.OpenFile(path, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
+}
 
 // Note counts a simulation, if Variable is set.
 func Note(scenario string, requests int, events uint64) error {
-	if path == "" {
-		return nil
+	if log == nil {
+		return errOpen
 	}
-	file, err := os.OpenFile(path, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
-	if err == nil {
-		defer file.Close()
-		_, err = fmt.Fprintln(file, requests, events, scenario)
-	}
+	_, err := fmt.Fprintln(log, requests, events, scenario)
 	return err
 }
 
