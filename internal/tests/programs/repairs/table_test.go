@@ -21,8 +21,6 @@ const renewed, queue = "renewed", "queue"
 
 // exceptions are the settings in which a variant passes. docs/guides/defects.md names them.
 var exceptions = map[string]bool{
-	// The clock's drift costs less than the pause between a rival's attempts.
-	"NoMargin/1s": true, "NoMargin/10s": true,
 	// The margin is longer than the client's timeout, so no reply can be late enough.
 	"FromGrant/5m": true, "FromReply/5m": true,
 }
@@ -42,7 +40,7 @@ var excerpts = []excerpt{
 		{"CountedFence", []string{"math.max(last + 1, now[1] * 1000000 + now[2])", "last + 1"}, "server-failover"},
 	}},
 	{"deadline", renewed, []string{"timeLeft", "TryAcquire", "newHold"}, []variant{
-		{"NoMargin", []string{"l.Lease/100 + 2*time.Millisecond", "time.Duration(0)"}, "long-hold-clocks"},
+		{"NoMargin", []string{"l.Lease/100 + 2*time.Millisecond", "time.Duration(0)"}, "slow-clock"},
 		{"NoDeadline", []string{"l.timeLeft(sent), h.lose)", "l.timeLeft(sent), func() {})"}, "slow-renewal"},
 		{"FromGrant", []string{"AfterFunc(l.timeLeft(sent)", "AfterFunc(l.timeLeft(time.Now())"}, "slow-grant late-reply"},
 	}},
