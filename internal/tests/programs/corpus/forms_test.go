@@ -299,7 +299,7 @@ var formsRows = []row{
 	},
 	{
 		design: form("zk-queue"), bug: "a lost session ends the hold",
-		missed: "a lock with neither `Until` nor `Lost` is relied on only while its session is certain",
+		defect: "overlap/outlived/no-deadline", blames: "zkQueue.nodes", violates: checker.MutualExclusion,
 	},
 	{
 		design: form("zk-queue"), bug: "a waiter also polls",
