@@ -74,6 +74,7 @@ func (r *Unexcused) explain(a anomaly.Anomaly) Explanation {
 	// The checker leaves out the part of an overlap that a fault excuses.
 	if v := x.reported.Violation; x.isViolation && (a.Kind != anomaly.Overlap || v.From == a.From && v.To == a.To) {
 		x.shown = x.reported
+		x.shown.Violation.Overdue = nil // it says that an excuse has ended, and the table has none
 	}
 	x.shown.Finding = x.reported.Finding
 	if a.Kind == anomaly.Overlap {

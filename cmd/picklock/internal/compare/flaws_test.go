@@ -65,6 +65,14 @@ func TestControlGivesAFlaw(t *testing.T) {
 	}
 }
 
+// A gate has a name of its own for a holder that outlasts its excuse. One repair ends both, so it is no second flaw.
+func TestPartitionedHolderOutlivesItsSession(t *testing.T) {
+	long.ForChange(t)
+	if got, _ := flawsOf(t, "zk/fair", 1, "partition"); !slices.Contains(got, cause.OutlivesSession) {
+		t.Errorf("its flaws are %v", got)
+	}
+}
+
 func TestFlawsOfBuiltInLocks(t *testing.T) {
 	long.ForRelease(t)
 	known := map[string][2][]*cause.Flaw{
