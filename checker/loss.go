@@ -129,6 +129,8 @@ func (tl *Timeline) lapses(r *reliance, leases []lease) (losses []loss) {
 		how := obstructs
 		if longest.frozen {
 			how = freezes
+		} else if tl.outlivedSession(r, l) {
+			continue
 		}
 		if row := tl.rowFor(how, longest.kind); row != nil {
 			lapse := loss{at: max(l.Lapse, during[0].from), row: row}

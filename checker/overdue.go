@@ -39,6 +39,20 @@ func (tl *Timeline) limitOf(r *reliance, l lease, during []obstacle) *Overdue {
 	}
 }
 
+// outlivedSession reports whether an acquire was served again after its session had expired, and then succeeded. Its
+// client has been told of the expiry by then, so that is no excuse.
+func (tl *Timeline) outlivedSession(r *reliance, l lease) bool {
+	if tl.Header.Function() != "" || !l.EndsSession() {
+		return false
+	}
+	o := &tl.operations[r.acquire]
+	return slices.ContainsFunc(tl.owners.RequestsBetween(tl.clients[r.client].node, l.Lapse+1, r.start.time),
+		func(i int) bool {
+			e := &tl.Events[i]
+			return i < o.ret && e.Owner == tl.Events[o.call].Owner && e.Command != "event" && e.Command != "expire"
+		})
+}
+
 // leaseAtStart finds the lease on which a hold or a step began: when it was received, and its length. In doubt it is
 // taken to have come as late as it can have.
 func (tl *Timeline) leaseAtStart(r *reliance, lapsed lease) (received, length time.Duration) {

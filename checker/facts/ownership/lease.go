@@ -40,6 +40,9 @@ type Lease struct {
 // RenewedInTime reports whether the next write came before the lease could run out.
 func (l Lease) RenewedInTime() bool { return l.Renewed && l.End < l.Lapse }
 
+// EndsSession reports whether Lapse is the expiry of a ZooKeeper session.
+func (l Lease) EndsSession() bool { return l.Write == keys.None && l.Slot.Server == "expire" }
+
 // expiresWithin reports whether a write left a key with a TTL of at most a lease. A longer one only removes garbage.
 func expiresWithin(v *keys.Version, length time.Duration) bool {
 	return v.Expiry() <= v.Request.Time+length+tolerance.Clock(length)
