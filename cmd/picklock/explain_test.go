@@ -44,7 +44,11 @@ func TestExplainedExamples(t *testing.T) {
 	for _, name := range names {
 		t.Run(fixes.Module(name), func(t *testing.T) {
 			source := read(t, "internal/fixes/examples/"+fixes.Module(name)+".py")
-			if findings, _ := runExample(t, source, "broken"); !slices.Equal(findings, []string{name}) {
+			want := []string{name}
+			if name == "overlap/outlived/not-renewed" { // work that outlasts a lease must also be stopped
+				want = append(want, "overlap/outlived/no-deadline")
+			}
+			if findings, _ := runExample(t, source, "broken"); !slices.Equal(findings, want) {
 				t.Errorf("the broken example has the findings %q", findings)
 			}
 			if findings, code := runExample(t, source, "repaired"); code != 0 {

@@ -122,7 +122,7 @@ func shows(row map[string]string, property string) bool {
 // Each command gets the scenario of a column, without the keys that would give it the clients of the table.
 func TestMeasurementsAgreeWithTheTable(t *testing.T) {
 	long.ForRelease(t)
-	columns, err := filepath.Glob(filepath.Join("internal", "compare", "cases", "columns", "*.yaml"))
+	columns, err := filepath.Glob(filepath.Join("..", "..", "scenarios", "table", "cases", "columns", "*.yaml"))
 	if err != nil || len(columns) == 0 {
 		t.Fatalf("found no columns: %v", err)
 	}
