@@ -164,8 +164,9 @@ func (s *store) write(place string, run reports.Run) error {
 // SaveCounterexample writes a seed as it was found, unless the row's violation is there already, and the shrunk run
 // below it.
 func (s *store) SaveCounterexample(c *summary.Counterexample, run reports.Run) (place string, err error) {
-	place = cli.RowFolder(s.out, s.rows, c.Row, c.Seed, c.FolderSuffix())
-	if violation := s.violations[c.Row]; c.Shrunk == nil || violation == nil || violation.Seed != c.Seed {
+	suffix, violation := c.FolderSuffix(), s.violations[c.Row]
+	place = cli.RowFolder(s.out, s.rows, c.Row, c.Seed, suffix)
+	if c.Shrunk == nil || suffix != "" || violation == nil || violation.Seed != c.Seed {
 		found := c.Found.Run()
 		found.Rating = run.Rating
 		err = s.write(place, found)

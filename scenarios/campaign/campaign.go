@@ -160,6 +160,8 @@ type Catch struct {
 	Place    int    `json:"place"` // among the seeds of the row in the order in which they run, from 1
 	Strategy string `json:"strategy"`
 	Hash     uint64 `json:"hash"` // of the run
+	// Defect is the one that has ended the search, if the seed has several.
+	Defect string `json:"defect,omitempty"`
 }
 
 // Run runs the campaign. The rows come in the order of scenarios and implementations. When ctx ends the rows tell how

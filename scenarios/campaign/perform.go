@@ -71,7 +71,10 @@ func (p performer) perform(locks *runner.Locks, t task) answer {
 			a.measure(s, seed, outcome)
 		}
 		if _, shows := outcome.Find(t.Until...); shows && outcome.Err == nil && !t.passesOver(&one) {
-			a.Catch = &Catch{seed, t.Place + a.Ran, setup.Strategy, outcome.Hash}
+			a.Catch = &Catch{Seed: seed, Place: t.Place + a.Ran, Strategy: setup.Strategy, Hash: outcome.Hash}
+			if leading, _ := one.leadingDefect(t.goesOnAfter); len(one.Defects) > 1 {
+				a.Catch.Defect = leading.Name
+			}
 			break
 		}
 	}

@@ -67,15 +67,23 @@ func (o *Outcome) find(w Wanted) (Choice, bool) {
 			return Choice{Property: f.Property, Violation: f.Violation, Finding: f}, true
 		}
 	}
+	var overdue *Choice // it comes last, as it does when a run is named
 	for _, verdict := range o.Verdicts {
 		if w.Mechanism != "" || verdict.Skipped {
 			continue
 		}
 		for _, violation := range verdict.Violations {
-			if w.fits(verdict.Property, violation) {
-				return Choice{Property: verdict.Property, Violation: violation}, true
+			switch choice := (Choice{Property: verdict.Property, Violation: violation}); {
+			case !w.fits(verdict.Property, violation):
+			case violation.Overdue == nil:
+				return choice, true
+			case overdue == nil:
+				overdue = &choice
 			}
 		}
 	}
-	return Choice{}, false
+	if overdue == nil {
+		return Choice{}, false
+	}
+	return *overdue, true
 }

@@ -35,7 +35,13 @@ var ErrNotReproduced = errors.New("it did not fail when it was run again")
 
 // Reproduce runs the seed that a row has caught until it shows what was wanted. The Setup is valid after an error too.
 func Reproduce(row *campaign.Row, wanted ...runner.Wanted) (Finding, error) {
-	return reproduce(row, *row.Catch, wanted...)
+	var named []runner.Wanted
+	for _, w := range wanted {
+		if w.Defect = row.Catch.Defect; w.Defect != "" && w.Mechanism == "" {
+			named = append(named, w)
+		}
+	}
+	return reproduce(row, *row.Catch, append(named, wanted...)...)
 }
 
 // ReproduceDefect is Reproduce for the first seed of one of the row's defects.

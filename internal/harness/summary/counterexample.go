@@ -2,6 +2,7 @@ package summary
 
 import (
 	"fmt"
+	"path"
 
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/visible"
@@ -56,12 +57,15 @@ func (c *Counterexample) Run() (run reports.Run, exists bool) {
 	return run, true
 }
 
-// FolderSuffix keeps the directory of a warning apart from that of a defect in the same seed.
+// FolderSuffix keeps the directory of a warning or a second defect apart from that of the defect that names the seed.
 func (c *Counterexample) FolderSuffix() string {
-	if c.Found.Warning == "" {
-		return ""
+	switch f := c.Found; {
+	case f.Warning != "":
+		return "-" + c.Name
+	case f.Choice.Violation.Overdue != nil && len(f.Outcome.Defects(nil)) > 1:
+		return "-" + path.Base(c.Name)
 	}
-	return "-" + c.Name
+	return ""
 }
 
 // Format words run, which is the result of Run. columns is the width of the terminal, or 0.
