@@ -75,11 +75,11 @@ func TestJudge(t *testing.T) {
 			r.violate(checker.Resource)
 			r.Expectation = scenarios.Expectation{Find: findR1(3), Allow: []checker.Property{}}
 		}, Unexpected, "resource is violated"},
-		{"errors that allow does not list", func(r *Row) {
+		{"a property that old allow lists could not name", func(r *Row) {
 			r.recognise()
 			r.violate("errors")
 			r.Expectation = scenarios.Expectation{Find: findR1(3), Allow: []checker.Property{checker.Resource}}
-		}, Unexpected, "errors is violated"},
+		}, AsExpected, "[errors]"},
 		{"a leak that allow does not list", func(r *Row) {
 			r.recognise()
 			r.violate(checker.Resource)
