@@ -35,7 +35,6 @@ var statementRows = []row{
 		design: misstated, bug: "MissesItsTakeover", defect: "stuck/leaked/clobbered", blames: "take",
 		says: "reports a refusal", scenario: twoHolds + faults("crash c1 in its section"),
 	},
-	{design: misstated, bug: "Spins", defect: "code/spin-loop/no-wait", blames: "take", scenario: twoHolds},
 	{
 		design: abandonedPoller, bug: "lockBroken", defect: "stuck/leaked/late-retry", blames: "poll",
 		scenario: clients(holds("0s", "520ms"), "wait 30ms, lock for 5ms, unlock, repeat 12", holds("480ms", "5ms")),

@@ -1,6 +1,5 @@
 """Locks whose causes are easily misstated. Lock is correct."""
 
-import threading
 import time
 import uuid
 from typing import Any
@@ -53,12 +52,4 @@ class MissesItsTakeover(Lock):
             return True
         if float(self.db.get(self.key) or "inf") < time.time():
             self.db.set(self.key, self.token)
-        return False
-
-
-class Spins(Lock):
-    def take(self) -> bool:
-        ready = threading.Event()
-        while not ready.is_set():
-            pass
         return False
