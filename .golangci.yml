@@ -58,7 +58,6 @@ linters:
             - github.com/picklock-dev/picklock/checker/porcupinepage
             - github.com/picklock-dev/picklock/internal/base
             - github.com/anishathalye/porcupine
-            - github.com/go-json-experiment/json
             - github.com/picklock-dev/picklock/faults/faultkind
         # What every rule starts from.
         facts:
@@ -90,7 +89,6 @@ linters:
             - $gostd
             - github.com/picklock-dev/picklock/checker
             - github.com/picklock-dev/picklock/internal/base
-            - github.com/go-json-experiment/json
         # Has no verdicts, and so may measure overlaps as the table does.
         measure:
           files: ["${config-path}/checker/measure/**", "!$test"]

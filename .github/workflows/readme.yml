@@ -20,7 +20,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version-file: go.mod
       - run: go run ./cmd/picklock compare --impl published
       # With CI=true, a test fails instead of skipping if an optional program is missing.
       - run: env -u CI go test ./...

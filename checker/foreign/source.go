@@ -2,12 +2,11 @@ package foreign
 
 import (
 	"bufio"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"io"
 	"strconv"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // Limits on one record, so that an arbitrary file cannot exhaust memory.

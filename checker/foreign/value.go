@@ -2,10 +2,9 @@ package foreign
 
 import (
 	"bufio"
+	"encoding/json/jsontext"
 	"strconv"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )

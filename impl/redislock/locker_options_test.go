@@ -50,7 +50,7 @@ var credentialOptions = map[string]func(*redis.Options){
 	"StreamingCredentialsProvider": func(o *redis.Options) { o.StreamingCredentialsProvider = streamedCredentials{} },
 }
 
-// connectionOptions sets each option of go-redis 9.22 for connections and pools. The transports need a server's
+// connectionOptions sets the options of go-redis for connections and pools. The transports need a server's
 // addresses, so the test adds them.
 func connectionOptions() map[string]func(*redis.Options) {
 	return map[string]func(*redis.Options){

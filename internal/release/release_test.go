@@ -40,7 +40,7 @@ var legal = []file{{"LICENSE", 0o644, []byte("ours")}, {noticesFile, 0o644, []by
 
 func packed(t *testing.T) []file {
 	t.Helper()
-	info := &debug.BuildInfo{GoVersion: "go1.26.8"}
+	info := &debug.BuildInfo{GoVersion: "go1.27.5"}
 	binaries := []binary{{platforms[0], []byte("linux"), info}, {platforms[3], []byte("mac"), info}}
 	files, err := pack(binaries, version{"1.2.3", "1.2.3"}, legal)
 	if err != nil {
@@ -59,7 +59,7 @@ func TestPack(t *testing.T) {
 		names = append(names, f.name)
 	}
 	want := "picklock-linux-amd64 picklock-1.2.3-py3-none-manylinux_2_17_x86_64.musllinux_1_1_x86_64.whl " +
-		"picklock-darwin-arm64 picklock-1.2.3-py3-none-macosx_12_0_arm64.whl picklock-1.2.3.tgz LICENSE " +
+		"picklock-darwin-arm64 picklock-1.2.3-py3-none-macosx_13_0_arm64.whl picklock-1.2.3.tgz LICENSE " +
 		"THIRD_PARTY_NOTICES.txt SHA256SUMS"
 	if got := strings.Join(names, " "); got != want {
 		t.Fatalf("got %s, want %s", got, want)
@@ -147,7 +147,7 @@ func TestNPMPackageHasTheNotices(t *testing.T) {
 
 func TestMacOSTagFollowsGo(t *testing.T) {
 	for toolchain, want := range map[string]string{
-		"go1.26.8": "macosx_12_0_arm64", "go1.27rc1 X:jsonv2": "macosx_13_0_arm64", "go1.99.0": "",
+		"go1.27.5": "macosx_13_0_arm64", "go1.27rc1 X:jsonv2": "macosx_13_0_arm64", "go1.99.0": "",
 	} {
 		tags, err := binary{platform: platforms[3], info: &debug.BuildInfo{GoVersion: toolchain}}.wheelTags()
 		if strings.Join(tags, ".") != want || (err != nil) != (want == "") {

@@ -13,8 +13,8 @@ func TestDecodeJSON(t *testing.T) {
 		"{\n\"a\": [],\n}\n":  "line 3 is not valid JSON",
 		"{}\n{}":              "line 2 is not valid JSON",
 		"[]":                  "it is not a JSON object",
-		`{"a": [{"n": "1"}]}`: `"a.n" cannot be this string`,
-		`{"a": [{"n": 1.5}]}`: `"a.n" cannot be this number 1.5`,
+		`{"a": [{"n": "1"}]}`: `"a.0.n" cannot be this string`,
+		`{"a": [{"n": 1.5}]}`: `"a.0.n" cannot be this number 1.5`,
 	} {
 		var into struct {
 			A []struct {

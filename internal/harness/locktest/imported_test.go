@@ -43,7 +43,7 @@ func (m *module) must(commands ...string) (out string) {
 // publishLibrary gives the test a read-only module cache of its own, and a proxy with releases of the turnstile.
 func publishLibrary(t *testing.T) {
 	proxy := newModule(t)
-	const goMod = "module " + library + "\ngo 1.26\n"
+	const goMod = "module " + library + "\ngo 1.27\n"
 	proxy.publish(library, "v1.0.0", map[string]string{"go.mod": goMod})
 	proxy.publish("example.com/fork", "v1.0.0", map[string]string{"go.mod": goMod})
 	proxy.publish(library, "v2.0.0+incompatible", map[string]string{})
@@ -127,8 +127,8 @@ func TestImportedLockIsInstrumented(t *testing.T) {
 		{"no go.mod", "", []string{"mod edit -require=" + library + "@v2.0.0+incompatible", tidy}},
 	} {
 		t.Run(layout.name, func(t *testing.T) {
-			m := importer(t, "probe", "module probe\ngo 1.26\n")
-			m.write("other.mod", "module probe\ngo 1.26\n")
+			m := importer(t, "probe", "module probe\ngo 1.27\n")
+			m.write("other.mod", "module probe\ngo 1.27\n")
 			m.must(layout.commands...)
 			t.Setenv("GOFLAGS", layout.flags)
 			got, printed := m.probe()
@@ -143,7 +143,7 @@ func TestImportedLockIsInstrumented(t *testing.T) {
 
 func TestUninstrumentedDependencyIsNamed(t *testing.T) {
 	publishLibrary(t)
-	m := importer(t, "probe", "module probe\ngo 1.26\nrequire "+library+" v1.1.0\n")
+	m := importer(t, "probe", "module probe\ngo 1.27\nrequire "+library+" v1.1.0\n")
 	m.write("own.go", "package probe\nvar Own int //picklock:per-process\n")
 	m.must(tidy)
 	got, printed := m.probe()

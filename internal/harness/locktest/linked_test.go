@@ -14,7 +14,7 @@ import (
 
 func TestRewrittenCodeIsLinked(t *testing.T) {
 	long.ForChange(t)
-	m := importer(t, "probe", "module "+library+"\ngo 1.26\n")
+	m := importer(t, "probe", "module "+library+"\ngo 1.27\n")
 	m.check(os.CopyFS(filepath.Join(m.folder, "turnstile"), os.DirFS("testdata/imported/turnstile")))
 	renamed := strings.NewReplacer(`"sync/atomic"`, `std "sync/atomic"`, "atomic.", "std.")
 	m.write("turnstile/turnstile.go", renamed.Replace(m.read("testdata/imported/turnstile/turnstile.go")))

@@ -15,8 +15,8 @@ import (
 	"strings"
 )
 
-// releases are those of Go that the rewriting was tested with.
-var releases = []string{"go1.26", "go1.27"}
+// supportedRelease is that of Go with which the rewriting was tested.
+const supportedRelease = "go1.27"
 
 // Command returns the go command for the module in the folder module: "test", "-c", "./locks" as verb and arguments
 // build a test with machine clocks. An error says why there can be none.
@@ -93,11 +93,10 @@ func write(module string) (folder string, err error) {
 }
 
 func supported(release string) error {
-	if slices.Contains(releases, version.Lang(release)) {
+	if version.Lang(release) == supportedRelease {
 		return nil
 	}
-	return fmt.Errorf("the instrumented build supports %s, not %s",
-		strings.Join(releases, " and "), release)
+	return fmt.Errorf("the instrumented build supports %s, not %s", supportedRelease, release)
 }
 
 // toolchain finds the Go tree that builds a module. The module may choose the release, so its folder matters.

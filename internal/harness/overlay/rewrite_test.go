@@ -87,13 +87,13 @@ func TestRewriteWantsEveryFile(t *testing.T) {
 }
 
 func TestReleases(t *testing.T) {
-	for _, release := range []string{"go1.26", "go1.26.8", "go1.27rc1"} {
+	for _, release := range []string{"go1.27", "go1.27.5", "go1.27rc1"} {
 		if err := supported(release); err != nil {
 			t.Error(err)
 		}
 	}
-	for _, release := range []string{"go1.25.9", "go1.28.0", "devel", ""} {
-		want := "the instrumented build supports go1.26 and go1.27, not " + release
+	for _, release := range []string{"go1.26.8", "go1.28.0", "devel", ""} {
+		want := "the instrumented build supports go1.27, not " + release
 		if err := supported(release); err == nil || err.Error() != want {
 			t.Errorf("error %v, want %s", err, want)
 		}

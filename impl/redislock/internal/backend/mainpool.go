@@ -6,7 +6,6 @@ import (
 	"io"
 	"net"
 	"os"
-	"strings"
 
 	"github.com/redis/go-redis/v9"
 )
@@ -23,11 +22,11 @@ type pooledClient interface {
 
 // runOnMainPool calls run with a pipeline on a connection of the client's main pool, and returns the error of run.
 //
-// Since go-redis 9.24, pipelines have a separate pool by default. A renewal would have to dial for that one although
+// In go-redis, pipelines have a separate pool by default. A renewal would have to dial for that one although
 // the main pool has idle connections, and behind Sentinel a dial during an outage does harm; see mayDial.
 func runOnMainPool(ctx context.Context, client pipeliner, run func(redis.Pipeliner) error) error {
 	pooled, is := client.(pooledClient)
-	if !is || pooled.PoolStats().PipelineStats == nil || !connCanDial(pooled.Options()) {
+	if !is || pooled.PoolStats().PipelineStats == nil {
 		return run(client.Pipeline())
 	}
 	// A Conn never replaces a broken connection, so this loop makes the retries that the client would have made.
@@ -39,14 +38,6 @@ func runOnMainPool(ctx context.Context, client pipeliner, run func(redis.Pipelin
 			return err
 		}
 	}
-}
-
-// connCanDial reports whether a Conn can set up a new connection. Before go-redis 9.24, it panics if the client has
-// streaming credentials.
-func connCanDial(options *redis.Options) bool {
-	version := redis.Version()
-	isBefore924 := strings.HasPrefix(version, "9.22.") || strings.HasPrefix(version, "9.23.")
-	return options.StreamingCredentialsProvider == nil || !isBefore924
 }
 
 // needsNewConnection reports whether go-redis would drop the connection and retry on another one: it has failed, or

@@ -116,11 +116,8 @@ func spareOptions(o *redis.Options, dial dialer, dialTimeout, readTimeout time.D
 		StreamingCredentialsProvider: o.StreamingCredentialsProvider,
 
 		DialTimeout: dialTimeout, ReadTimeout: readTimeout, DialerRetries: 1, MaxRetries: -1,
-		PoolSize:        2, // after as many failed dials as it has places, a pool goes on dialling by itself
-		DisableIdentity: true,
-		// Without an endpoint type, go-redis 9.22 would first look up Addr in the DNS.
-		MaintNotificationsConfig: &maintnotifications.Config{
-			Mode: maintnotifications.ModeDisabled, EndpointType: maintnotifications.EndpointTypeNone,
-		},
+		PoolSize:                 2, // after as many failed dials as it has places, a pool goes on dialling by itself
+		DisableIdentity:          true,
+		MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
 	}
 }
