@@ -39,26 +39,7 @@ func pop(c *conn, args []string) {
 	delegate(c, args)
 }
 
-// lrem is LREM. To the store every one is a change, also one that finds nothing to remove.
-func lrem(c *conn, args []string) {
-	_, isCount := parseInteger(args[2])
-	if found := c.silently("LPOS", args[1], args[3]); isCount && found[0] != ':' && found[0] != '-' {
-		c.writeInt(0)
-		return
-	}
-	delegate(c, args)
-}
-
-// paired lets the store answer with members and their scores: the newer protocol has an array for each pair where the
-// store has one for all.
-func paired(c *conn, args []string) {
-	start := len(c.out)
-	delegate(c, args)
-	if indexOf(args[2:], "WITHSCORES") >= 0 {
-		c.nestPairs(start)
-	}
-}
-
+// nestPairs gives each member and its score an array of their own, as RESP3 has it.
 func (c *conn) nestPairs(start int) {
 	all, rest, _ := cutElement(slices.Clone(c.out[start:]))
 	if !c.resp3 || all.kind != '*' {
@@ -72,42 +53,6 @@ func (c *conn) nestPairs(start int) {
 		c.writeLen('*', 2)
 		c.out = append(c.out, rest[:len(rest)-len(next)]...)
 		rest = next
-	}
-}
-
-// takesAway reports whether a command takes members out of hashes or sorted sets.
-func takesAway(name string) bool {
-	switch strings.ToUpper(name) {
-	case "HDEL", "ZREM", "ZPOPMIN", "ZPOPMAX", "ZMPOP", "ZREMRANGEBYLEX", "ZREMRANGEBYRANK", "ZREMRANGEBYSCORE":
-		return true
-	}
-	return false
-}
-
-// takingAway runs such a command. To the store what is left with members has not changed, until one of them is added
-// again as it is, or one deleted again that is gone.
-func (c *conn) takingAway(args []string, run func()) {
-	cmd, _ := lookup(args)
-	db, keys := c.database(), keysOf(cmd, args)
-	size := func(key string) string {
-		return c.silently(either(db.Type(key) == "hash", "HLEN", "ZCARD"), key)
-	}
-	before := make([]string, len(keys))
-	for i, key := range keys {
-		before[i] = size(key)
-	}
-	run()
-	for i, key := range keys {
-		switch {
-		case !db.Exists(key) || size(key) == before[i]:
-		case db.Type(key) == "hash":
-			db.HDel(key, args[2])
-		default: // any member serves, and finding one that is there would sort the set
-			score, _ := db.ZScore(key, "")
-			if added, _ := db.ZAdd(key, score, ""); added {
-				_, _ = db.ZRem(key, "")
-			}
-		}
 	}
 }
 
@@ -132,12 +77,8 @@ func rpoplpush(c *conn, args []string) {
 	lmove(c, []string{"LMOVE", args[1], args[2], "RIGHT", "LEFT"})
 }
 
-// smove is SMOVE, which changes nothing within one set.
+// smove is SMOVE. It announces an addition only if the destination lacks the member.
 func smove(c *conn, args []string) {
-	if args[1] == args[2] {
-		c.dispatch("SISMEMBER", args[1], args[3])
-		return
-	}
 	present, _ := c.database().IsMember(args[2], args[3])
 	c.event(either(present, "", "sadd"))
 	delegate(c, args)
@@ -151,20 +92,6 @@ func (c *conn) validSides(sides []string) bool {
 		}
 	}
 	return true
-}
-
-// changeMembers makes SADD and SREM. To the store each is a change, also one that adds or removes nothing.
-func changeMembers(add bool) handler {
-	return func(c *conn, args []string) {
-		if slices.ContainsFunc(args[2:], func(member string) bool {
-			present, err := c.database().IsMember(args[1], member)
-			return err != nil || present != add
-		}) {
-			delegate(c, args)
-		} else {
-			c.writeInt(0)
-		}
-	}
 }
 
 func spop(c *conn, args []string) {

@@ -122,7 +122,7 @@ func listedSorted(build producer) handler {
 			r.rest, list = slices.Concat(r.rest[:options+i], r.rest[options+i+1:]), append(list, "WITHSCORES")
 		}
 		if build(r); r.valid() {
-			paired(r.conn, list)
+			r.dispatch(list...)
 		}
 	})
 }

@@ -46,12 +46,12 @@ var table = []struct {
 }{
 	{`append 3 getdel 2 getset 3 hsetnx 4 linsert 5 lmpop -4 lpush -3
 		lpushx -3 lset 4 ltrim 4 persist 2 rename 3 renamenx 3 rpush -3 rpushx -3
-		zmpop -4 zrem -3 zremrangebyrank 4
+		hdel -3 hmset -4 hset -4 lrem 4 sadd -3 srem -3 zmpop -4 zrem -3 zremrangebyrank 4
 		zremrangebylex 4 zremrangebyscore 4`, flagWrite, delegate},
 	{`dbsize 1 hexists 3 hget 3 hgetall 2 hkeys 2 hlen 2 hmget -3 hstrlen 3 hvals 2
 		keys 2 lindex 3 llen 2 lpos -3 lrange 4 mget -2 scard 2 sismember 3 smembers 2 smismember -3
 		strlen 2 type 2 zcard 2 zcount 4 zlexcount 4 zmscore -3 zrangebylex -4 zrevrangebylex -4
-		zscore 3`, flagReadOnly, delegate},
+		zrange -4 zrangebyscore -4 zrevrange -4 zrevrangebyscore -4 zscore 3`, flagReadOnly, delegate},
 	{"command -1", flagContainer, commandInfo},
 	{"command|info -2", 0, commandInfo},
 	{"command|count 2", 0, commandCount},
@@ -111,8 +111,6 @@ var table = []struct {
 	{"hgetdel -5", flagWrite, hgetdel},
 	{"hgetex -5", flagWrite, hgetex},
 	{"hsetex -6", flagWrite, hsetex},
-	{"hmset -4 hset -4", flagWrite, overwritingFields(2)},
-	{"hdel -3", flagWrite, overwritingFields(1)},
 	{"lmove 5", flagWrite, lmove},
 	{"rpoplpush 3", flagWrite, rpoplpush},
 	{"smove 4", flagWrite, smove},
@@ -120,15 +118,11 @@ var table = []struct {
 	{"hincrby 4", flagWrite, hincrby},
 	{"hincrbyfloat 4", flagWrite, parsed(1, hincrbyfloat)},
 	{"lpop -2 rpop -2", flagWrite, pop},
-	{"lrem 4", flagWrite, lrem},
 	{"spop -2", flagWrite, spop},
-	{"sadd -3", flagWrite, changeMembers(true)},
-	{"srem -3", flagWrite, changeMembers(false)},
 	{"zadd -4", flagWrite, zadd},
 	{"zincrby 4", flagWrite, zincrby},
 	{"zpopmax -2 zpopmin -2", flagWrite, zpop},
 	{"scan -2 hscan -3 sscan -3 zscan -3", flagReadOnly, scan},
-	{"zrange -4 zrangebyscore -4 zrevrange -4 zrevrangebyscore -4", flagReadOnly, paired},
 
 	{"sdiff -2", flagReadOnly, listedSet(byStore("SDIFFSTORE"))},
 	{"sinter -2", flagReadOnly, listedSet(byStore("SINTERSTORE"))},

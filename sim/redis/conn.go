@@ -290,22 +290,12 @@ func (c *conn) dispatch(args ...string) {
 	}
 	start := len(c.out)
 	scored := args[0][0]|0x20 == 'z'
-	run := func() {
-		c.peer.Resp3 = c.resp3 || scored
-		s.sink.out = &c.out
-		s.table.Dispatch(c.peer, args)
-		_ = s.writer.Flush() // writes to memory
-	}
-	if takesAway(args[0]) {
-		c.takingAway(args, run)
-	} else {
-		run()
-	}
+	c.peer.Resp3 = c.resp3 || scored
+	s.sink.out = &c.out
+	s.table.Dispatch(c.peer, args)
+	_ = s.writer.Flush() // writes to memory
 	if scored {
-		c.rewriteScores(start)
-	}
-	if c.resp3 && string(c.out[start:]) == "*-1\r\n" {
-		c.out = append(c.out[:start], "_\r\n"...) // the store knows no null array of RESP3
+		c.rewriteScores(start, args)
 	}
 }
 

@@ -60,15 +60,12 @@ func (s *server) expireFields(k keyOf) {
 	}
 }
 
-// overwritingFields wraps HSET and HDEL, after which the store would keep a field's deadline.
-func overwritingFields(step int) handler {
-	return func(c *conn, args []string) {
-		start := len(c.out)
-		if delegate(c, args); c.server.clock.fieldExpiry && !c.failedSince(start) {
-			for i := 2; i < len(args); i += step {
-				c.database().HPersist(args[1], args[i])
-			}
-		}
+// putFieldKeeping sets a field and keeps its deadline, which the store would drop.
+func putFieldKeeping(db *miniredis.RedisDB, key, field, value string) {
+	remaining := db.HTTL(key, field)
+	db.HSet(key, field, value)
+	if remaining != 0 {
+		db.HExpire(key, field, remaining)
 	}
 }
 
@@ -155,7 +152,6 @@ func (r *fieldRequest) each(f func(field string, deadline int64, expires bool) i
 }
 
 func (r *fieldRequest) remove(field, event string) {
-	r.database().HPersist(r.key, field)
 	r.silently("HDEL", r.key, field)
 	r.modified(r.key, event)
 }
@@ -265,7 +261,9 @@ func hsetex(c *conn, args []string) {
 			return
 		}
 	}
-	db.HSet(r.key, r.fields...)
+	for pair := range slices.Chunk(r.fields, 2) {
+		putFieldKeeping(db, r.key, pair[0], pair[1])
+	}
 	c.modified(r.key, "hset")
 	for pair := range slices.Chunk(r.fields, 2) {
 		if r.timed {

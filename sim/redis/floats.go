@@ -56,7 +56,7 @@ func hincrbyfloat(r *request) {
 		old = r.database().HGet(key, field)
 	}
 	if sum := r.sum(r.longDouble(old, "ERR hash value is not a float"), by); r.valid() {
-		r.database().HSet(key, field, sum)
+		putFieldKeeping(r.database(), key, field, sum)
 		r.effect = changed
 		r.writeBulk(sum)
 	}

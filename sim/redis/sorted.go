@@ -1,14 +1,16 @@
 package redis
 
 import (
+	"bytes"
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // This file has the commands on sorted sets that the store answers differently from Redis.
 
-// zadd is ZADD. The store ignores GT and LT with INCR, and counts an unchanged score as a change.
+// zadd is ZADD. It has the refusals of Redis, and announces INCR as zincr.
 func zadd(c *conn, args []string) {
 	db, key, pairs := c.database(), args[1], args[2:]
 	for len(pairs) > 0 && indexOf([]string{"NX", "XX", "GT", "LT", "CH", "INCR"}, pairs[0]) >= 0 {
@@ -70,23 +72,33 @@ func zincrby(c *conn, args []string) { zadd(c, []string{"ZADD", args[1], "INCR",
 // zpop is ZPOPMIN and ZPOPMAX.
 func zpop(c *conn, args []string) {
 	start := len(c.out)
-	if len(args) == 3 && args[2] == "0" {
-		c.dispatch("ZRANGE", args[1], "1", "0")
-	} else if pop(c, args); len(args) == 3 {
+	pop(c, args)
+	if len(args) == 3 {
 		c.nestPairs(start)
 	}
 }
 
 // rewriteScores converts a RESP3 reply of the store, which marks the scores, to the connection's protocol and the
 // version's number format. The store writes a round timestamp as 1.79e+12.
-func (c *conn) rewriteScores(start int) {
+func (c *conn) rewriteScores(start int, args []string) {
 	raw := slices.Clone(c.out[start:])
-	for c.out = c.out[:start]; len(raw) > 0; {
+	c.out = c.out[:start]
+	// Only a range with scores begins with an array in an array. RESP2 has one flat array for it.
+	outer, elements, _ := cutElement(raw)
+	isFlattened := !c.resp3 && outer.kind == '*' && bytes.HasPrefix(elements, []byte("*"))
+	if isFlattened {
+		c.writeLen('*', 2*int(outer.n))
+		raw = elements
+	}
+	for len(raw) > 0 {
 		e, rest, _ := cutElement(raw)
-		switch e.kind {
-		case '_':
+		switch {
+		case e.kind == '*' && isFlattened:
+		case e.kind == '_' && repliesWithArray(args):
+			c.writeNullArray()
+		case e.kind == '_':
 			c.writeNull()
-		case ',':
+		case e.kind == ',':
 			score, _ := strconv.ParseFloat(string(e.text), 64)
 			c.writeScore(score)
 		default:
@@ -94,6 +106,12 @@ func (c *conn) rewriteScores(start int) {
 		}
 		raw = rest
 	}
+}
+
+// repliesWithArray reports whether the null of a command on sorted sets is that of an array in RESP2.
+func repliesWithArray(args []string) bool {
+	name := strings.ToUpper(args[0])
+	return name == "ZMPOP" || strings.HasSuffix(name, "RANK") && len(args) == 4
 }
 
 func (c *conn) writeScore(score float64) {

@@ -74,6 +74,19 @@ func TestReplicaGetsFieldsStreamsAndFunctions(t *testing.T) {
 	}
 }
 
+func TestWritesThatKeepTheDeadlineOfAField(t *testing.T) {
+	for write, keeps := range map[string]bool{
+		"HSETEX h KEEPTTL FIELDS 1 f 2": true, "HINCRBYFLOAT h f 1": true, "HINCRBY h f 1": true,
+		"HSETEX h FIELDS 1 f 2": false, "HSET h f 2": false,
+	} {
+		p := newSimulatedPair(time.Now, time.Now)
+		runScript(t, p, "HSETEX h EX 100 FIELDS 1 f 1\n"+write)
+		if state := string(p.primary.(*simulated).server.dump()); strings.Contains(state, "HPEXPIREAT") != keeps {
+			t.Errorf("%s: want a deadline: %t; the server has %q", write, keeps, state)
+		}
+	}
+}
+
 // TestManual generates the lists at the end of docs/reference/simulated-servers.md.
 func TestManual(t *testing.T) {
 	const path = "../../docs/reference/simulated-servers.md"
