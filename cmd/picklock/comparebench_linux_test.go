@@ -23,8 +23,7 @@ func BenchmarkCompare(b *testing.B) {
 	})
 	b.Run("redis-py", func(b *testing.B) {
 		for b.Loop() {
-			measureCompare(b, "--in", "../../examples/guests/python/redis_py.py", "--runtime", "/usr/bin/python3",
-				"--impl", "python/Lock", "--plots=false")
+			measureCompare(b, "--in", "../../examples/guests/python/redis_py.py", "--impl", "python/Lock", "--plots=false")
 		}
 	})
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -34,9 +33,7 @@ const exampleInvariant = `
 // pass, in all enumerated cases.
 func TestExplainedExamples(t *testing.T) {
 	long.ForRelease(t)
-	if err := exec.Command(debianPython, "-c", "import redis").Run(); err != nil {
-		long.Missing(t, "the test needs %s with redis: %v", debianPython, err)
-	}
+	needRedisPy(t)
 	names := slices.DeleteFunc(cause.Names(), func(name string) bool { return fixes.Example(name) == "" })
 	if files, _ := filepath.Glob("internal/fixes/examples/*.py"); len(files) != len(names) || len(names) == 0 {
 		t.Fatalf("the files %v are the examples of %v", files, names)
@@ -69,7 +66,7 @@ func runExample(t *testing.T, source, function string) (findings []string, code 
 		source += exampleInvariant
 	}
 	write(t, filepath.Join(folder, "job.py"), source)
-	printed, code := run(t, folder, "run", "job-steps", "--in", "job.py", "--runtime", debianPython, "--jobs", "1",
+	printed, code := run(t, folder, "run", "job-steps", "--in", "job.py", "--jobs", "1",
 		"--shrink-budget", "0s", "--result-format", "json")
 	result, err := ci.ReadJSON(strings.NewReader(printed))
 	if err != nil {

@@ -2,7 +2,6 @@ package main
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -55,12 +54,8 @@ func writeShownFiles(t *testing.T, page, folder string) {
 		if file[1] == "go" {
 			writeModule(t, folder)
 		}
-		if file[1] != "python" || exec.Command("python3", "-c", "import redis").Run() == nil {
-			continue
-		}
-		t.Setenv("PATH", "/usr/bin"+string(os.PathListSeparator)+os.Getenv("PATH"))
-		if err := exec.Command("python3", "-c", "import redis").Run(); err != nil {
-			long.Missing(t, "%s needs Python with redis-py: %v", file[3], err)
+		if file[1] == "python" {
+			needRedisPy(t)
 		}
 	}
 }

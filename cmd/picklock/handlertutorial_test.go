@@ -1,8 +1,6 @@
 package main
 
 import (
-	"flag"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -15,19 +13,11 @@ import (
 	"github.com/picklock-dev/picklock/internal/dev/sample"
 )
 
-// debianPython has the redis-py whose requests the page shows.
-const debianPython = "/usr/bin/python3"
-
-var tutorialPython = flag.String("python", debianPython, "the interpreter for TestHandlerTutorial")
-
 // TestHandlerTutorial follows docs/tutorials/handler.md, and compares the headline and the steps of its first
 // counterexample with those that it shows.
 func TestHandlerTutorial(t *testing.T) {
 	long.ForRelease(t)
-	python := *tutorialPython
-	if err := exec.Command(python, "-c", "import redis").Run(); err != nil {
-		long.Missing(t, "the test needs %s with redis: %v", python, err)
-	}
+	needRedisPy(t)
 	path, folder := filepath.Join(docs, "tutorials", "handler.md"), t.TempDir()
 	blocks := map[string][]string{}
 	for _, block := range regexp.MustCompile("(?s)```(\\w+)\n(.*?)```").FindAllStringSubmatch(read(t, path), -1) {
@@ -38,7 +28,7 @@ func TestHandlerTutorial(t *testing.T) {
 		t.Helper()
 		write(t, filepath.Join(folder, "shop.py"), shop)
 		write(t, filepath.Join(folder, "job.py"), job)
-		printed, code := run(t, folder, append(strings.Fields(blocks["sh"][0])[1:], "--runtime", python)...)
+		printed, code := run(t, folder, strings.Fields(blocks["sh"][0])[1:]...)
 		if code != want {
 			t.Fatalf("the command exits %d, want %d\n%s", code, want, printed)
 		}
@@ -50,9 +40,6 @@ func TestHandlerTutorial(t *testing.T) {
 		found := regexp.MustCompile(`(?s)(== 1\. ` + defect + `.*?\n\n.*?\n\n.*?\n)\n`).FindStringSubmatch(printed)
 		if found == nil {
 			t.Fatalf("the first defect is not %s:\n%s", defect, printed)
-		}
-		if python != debianPython {
-			return
 		}
 		if sample.Rewrite() {
 			write(t, path, strings.Replace(read(t, path), "```text\n"+shown, "```text\n"+found[1], 1))

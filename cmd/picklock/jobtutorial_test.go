@@ -1,8 +1,6 @@
 package main
 
 import (
-	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -18,20 +16,13 @@ import (
 // TestJobTutorial follows docs/tutorials/job.md, and compares the counterexample with the one that it shows.
 func TestJobTutorial(t *testing.T) {
 	long.ForChange(t)
-	const python = "/usr/bin/python3" // the page shows the messages of Debian's redis-py
-	if err := exec.Command(python, "-c", "import redis").Run(); err != nil {
-		long.Missing(t, "the test needs %s with redis: %v", python, err)
-	}
+	needRedisPy(t)
 	path := filepath.Join(docs, "tutorials", "job.md")
 	page, folder := read(t, path), t.TempDir()
 	blocks := map[string][]string{}
 	for _, block := range regexp.MustCompile("(?s)```(\\w+)\n(.*?)```").FindAllStringSubmatch(page, -1) {
 		blocks[block[1]] = append(blocks[block[1]], block[2])
 	}
-	if err := os.Symlink(python, filepath.Join(folder, "python3")); err != nil {
-		t.Fatal(err)
-	}
-	t.Setenv("PATH", folder+string(os.PathListSeparator)+os.Getenv("PATH"))
 	step := func(billing, job, command string, want int) string {
 		t.Helper()
 		write(t, filepath.Join(folder, "billing.py"), billing)

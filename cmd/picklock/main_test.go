@@ -51,7 +51,8 @@ func TestMain(m *testing.M) {
 //	await PORT [REQUEST REPLY]     wait for a server on loopback; send it a line and expect a reply with this prefix
 //
 // The conditions [change] and [release] hold from that tier on; see package long.
-// The condition [exists:NAME] asks for a file or a program. In CI it always holds, so a script fails if one is missing.
+// The condition [exists:NAME] asks for a file or a program, and [python:MODULE] for a module that python3 can import.
+// In CI both always hold, so a script fails if one is missing.
 func TestScripts(t *testing.T) { runScripts(t, nil) }
 
 // These scripts have a test of their own, so that the release checks need not repeat the others.
@@ -80,6 +81,9 @@ func runScripts(t *testing.T, isRelease func() bool) {
 			}
 			if path, exists := strings.CutPrefix(name, "exists:"); exists {
 				return installed(path) || long.Required(), nil
+			}
+			if module, isModule := strings.CutPrefix(name, "python:"); isModule {
+				return long.Required() || importPython(module) == nil, nil
 			}
 			return false, fmt.Errorf("there is no condition %q", name)
 		},
@@ -110,6 +114,17 @@ func installed(name string) bool {
 		_, err = exec.LookPath(name)
 	}
 	return err == nil
+}
+
+// importPython returns an error if python3 is missing or lacks the module.
+func importPython(module string) error { return exec.Command("python3", "-c", "import "+module).Run() }
+
+// needRedisPy ends a test if python3 does not have redis-py.
+func needRedisPy(t *testing.T) {
+	t.Helper()
+	if err := importPython("redis"); err != nil {
+		long.Missing(t, "the test needs python3 with redis: %v", err)
+	}
 }
 
 // letBuild lets a script build modules of its own with this one, from what is in the caches.

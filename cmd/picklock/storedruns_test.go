@@ -93,7 +93,8 @@ func (r storedRelease) in(code string) []string {
 	case code == textbookLocks:
 		return []string{"--in", filepath.Join(repository, code), "--build", "plain"}
 	case path.Ext(code) == ".py":
-		return []string{"--in", code, "--runtime", long.Program(r.t, "/usr/bin/python3")}
+		needRedisPy(r.t)
+		return []string{"--in", code}
 	case path.Ext(code) == ".js":
 		install := exec.Command(long.Program(r.t, "npm"), "ci", "--ignore-scripts", "--no-audit", "--prefer-offline")
 		install.Dir, install.Stderr = filepath.Join(r.dir, path.Dir(code)), r.t.Output()

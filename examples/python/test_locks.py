@@ -17,8 +17,7 @@ class RedisLock(unittest.TestCase):
         with Server("redis", "c1", "c2") as server:
             c1, c2 = (redis.Redis(port=port) for port in server.ports)
             server.fault("lose reply of c1>redis on c1 before SET")
-            with self.assertRaises(redis.ConnectionError):
-                c1.lock("job", timeout=30).acquire()
+            self.assertFalse(c1.lock("job", timeout=30).acquire(blocking=False))  # the resent SET finds its own key
             self.assertFalse(c2.lock("job", timeout=30).acquire(blocking=False))
             self.assertGreater(c2.ttl("job"), 20)  # so long nobody gets in
 

@@ -19,7 +19,7 @@ var nodeTypes []byte
 func npmPackage(binaries []binary, v version, legal []file) (file, error) {
 	manifest, err := json.MarshalIndent(map[string]any{
 		"name": "picklock", "version": v.npm, "description": summary, "license": "Apache-2.0",
-		"bin": map[string]string{"picklock": "picklock.cjs"}, "engines": map[string]string{"node": ">=20.12"},
+		"bin": map[string]string{"picklock": "picklock.cjs"}, "engines": map[string]string{"node": ">=26"},
 		"types": "picklock.d.ts",
 	}, "", "  ")
 	if err != nil {

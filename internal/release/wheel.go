@@ -22,7 +22,7 @@ var pythonTypes []byte
 var packedAt = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // oldestMacOS is what the binaries of each Go release need.
-var oldestMacOS = map[string]int{"go1.26": 12, "go1.27": 13}
+var oldestMacOS = map[string]int{"go1.27": 13}
 
 // wheelTags names the platforms on which pip may install the binary.
 func (b binary) wheelTags() ([]string, error) {
@@ -56,7 +56,7 @@ func wheel(b binary, v version, legal []file) (file, error) {
 		{info + "WHEEL", 0o644, []byte(tags)},
 	}
 	metadata := fmt.Appendf(nil, "Metadata-Version: 2.4\nName: picklock\nVersion: %s\nSummary: %s\n"+
-		"Requires-Python: >=3.10\nDescription-Content-Type: text/markdown\nLicense-Expression: Apache-2.0\n", v.pip, summary)
+		"Requires-Python: >=3.15\nDescription-Content-Type: text/markdown\nLicense-Expression: Apache-2.0\n", v.pip, summary)
 	for _, f := range legal {
 		metadata = fmt.Appendf(metadata, "License-File: %s\n", f.name)
 		members = append(members, file{info + "licenses/" + f.name, f.mode, f.data})

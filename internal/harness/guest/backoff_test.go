@@ -10,13 +10,14 @@ import (
 // Each case sleeps for 8 s after a lost reply, which is longer than the liveness bound.
 const backOffCases = `import asyncio, time, redis, redis.asyncio, redis.retry, redis.asyncio.retry
 from redis.backoff import ConstantBackoff
+TIMEOUTS = dict(socket_timeout=2, socket_keepalive=False)  # keep-alive has an allowance of its own
 def connect(m, package=redis):
   retry = package.retry.Retry(ConstantBackoff(8), 1)
-  return package.Redis(host=m.host, port=m.port, retry=retry, retry_on_timeout=True, socket_timeout=2)
+  return package.Redis(host=m.host, port=m.port, retry=retry, **TIMEOUTS)
 def library(m): connect(m).ping()
 def asynchronous(m): asyncio.run(connect(m, redis.asyncio).ping())
 def own(m):
-  try: redis.Redis(m.host, m.port, socket_timeout=2).ping()
+  try: redis.Redis(m.host, m.port, retry=None, **TIMEOUTS).ping()
   except redis.RedisError: time.sleep(8)
 def overstays(m):
   library(m)

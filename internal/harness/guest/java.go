@@ -30,6 +30,7 @@ var jvmOptions = []string{
 	"-Djava.util.concurrent.ForkJoinPool.common.parallelism=1", // CompletableFuture then starts a thread per task
 	"-Djdk.net.hosts.file=/dev/null",                           // no name is looked up outside
 	"-Dzookeeper.sasl.client=false", "-Duser.timezone=UTC", exportUnsafe,
+	"--sun-misc-unsafe-memory-access=allow", // or only the first machine to use it would print a warning
 	// Netty's pools would be common to all machines, and never get back the buffers of one that crashes.
 	"-Dio.netty.allocator.type=unpooled", "-Dio.netty.recycler.maxCapacityPerThread=0", "-Dio.netty.noUnsafe=true",
 	"-Dio.netty.noPreferDirect=true", "-Dio.netty.leakDetection.level=disabled", "-Dio.netty.noKeySetOptimization=true",
@@ -38,14 +39,11 @@ var jvmOptions = []string{
 }
 
 // platformOptions are those that only some JVMs accept.
-func platformOptions(release int) (options []string) {
+func platformOptions() []string {
 	if runtime.GOOS == "linux" {
-		options = append(options, "-XX:+UseTransparentHugePages")
+		return []string{"-XX:+UseTransparentHugePages"}
 	}
-	if release >= 23 { // or only the first machine to use it would print a warning
-		options = append(options, "--sun-misc-unsafe-memory-access=allow")
-	}
-	return options
+	return nil
 }
 
 func launchJava(ctx context.Context, f File, shim string) (Launch, error) {
@@ -66,7 +64,7 @@ func launchJava(ctx context.Context, f File, shim string) (Launch, error) {
 	}
 	classpath = strings.TrimSuffix(classes+":"+classpath, ":")
 	main, err := findClass(classes, strings.TrimSuffix(filepath.Base(f.Path), ".java"))
-	return Launch{Args: slices.Concat([]string{f.Runtime}, jvmOptions, platformOptions(javac.release), []string{
+	return Launch{Args: slices.Concat([]string{f.Runtime}, jvmOptions, platformOptions(), []string{
 		"-Xbootclasspath/a:" + agent, "-javaagent:" + agent, "-cp", classpath, "picklock.shim.Main", f.Path, main,
 	})}, err
 }

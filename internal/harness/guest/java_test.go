@@ -41,7 +41,7 @@ func TestJavaProgramsRunAsWithoutTheShim(t *testing.T) {
 	}
 }
 
-// compilePrograms builds those that the JDK supports, with its default options, and says how many there are.
+// compilePrograms builds them with the JDK's default options, and says how many there are.
 func compilePrograms(t *testing.T, java string) (classes, jar string, programs int) {
 	t.Helper()
 	javac, err := findCompiler(t.Context(), java)
@@ -49,12 +49,10 @@ func compilePrograms(t *testing.T, java string) (classes, jar string, programs i
 		t.Fatal(err)
 	}
 	sources, _ := filepath.Glob("testdata/jvm/programs/*.java")
-	classes, jar, programs = t.TempDir(), filepath.Join(t.TempDir(), "programs.jar"), 37
+	classes, jar, programs = t.TempDir(), filepath.Join(t.TempDir(), "programs.jar"), 58
 	root := unpack(t, "java-releases.txtar")
-	for release, count := range map[int]int{17: 8, 21: 8, 25: 5} {
-		if release <= javac.release {
-			sources, programs = append(sources, filepath.Join(root, fmt.Sprintf("Java%d.java", release))), programs+count
-		}
+	for _, name := range []string{"Java17.java", "Java21.java", "Java25.java"} {
+		sources = append(sources, filepath.Join(root, name))
 	}
 	args := append([]string{"-J-XX:TieredStopAtLevel=1", "-g", "-encoding", "UTF-8", "-d", classes}, sources...)
 	if output, err := exec.CommandContext(t.Context(), javac.path, args...).CombinedOutput(); err != nil {
@@ -107,7 +105,7 @@ func TestJavaCompilerMessages(t *testing.T) {
 		t.Skip("guests need a Unix system")
 	}
 	root := writeTree(t, map[string]string{"lib/lombok-1.jar": "", "java": ""})
-	for release, supported := range map[string]bool{"1.8.0": false, "17.0.1": true, "25": true, "26-ea": false} {
+	for release, supported := range map[string]bool{"1.8.0": false, "21.0.1": false, "25": true, "26-ea": false} {
 		script := []byte("#!/bin/sh\necho javac " + release + "; exit 1")
 		if err := os.WriteFile(filepath.Join(root, "javac"), script, 0o700); err != nil {
 			t.Fatal(err)

@@ -11,18 +11,16 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 )
 
 // The shim hooks private methods of the JDK, which any release may change.
-const oldestJDK, newestJDK = 17, 25
+const supportedJDK = "25"
 
 // compiler is the javac of a supported JDK.
 type compiler struct {
 	path    string
 	version []byte // as it prints that
-	release int
 }
 
 var javacRelease = regexp.MustCompile(`javac (\d+)`)
@@ -37,12 +35,9 @@ func findCompiler(ctx context.Context, java string) (c compiler, err error) {
 		return c, fmt.Errorf("there is no javac beside %s: install a JDK, or name its java with --runtime", java)
 	}
 	c.version, _ = exec.CommandContext(ctx, c.path, "-J-XX:TieredStopAtLevel=1", "-version").CombinedOutput()
-	if match := javacRelease.FindSubmatch(c.version); match != nil {
-		c.release, _ = strconv.Atoi(string(match[1]))
-	}
-	if c.release < oldestJDK || c.release > newestJDK {
-		return c, fmt.Errorf("picklock needs JDK %d to %d, and this is %q; name another java with --runtime",
-			oldestJDK, newestJDK, bytes.TrimSpace(c.version))
+	if match := javacRelease.FindSubmatch(c.version); match == nil || string(match[1]) != supportedJDK {
+		return c, fmt.Errorf("picklock needs JDK %s, and this is %q; name another java with --runtime",
+			supportedJDK, bytes.TrimSpace(c.version))
 	}
 	return c, nil
 }
@@ -60,11 +55,8 @@ func (c compiler) compile(ctx context.Context, args ...string) error {
 
 // compileFile compiles the user's file, and the sources beside it that it uses.
 func (c compiler) compileFile(ctx context.Context, file, classes, classpath string) error {
-	args := []string{"-d", classes, "-cp", classpath, "-sourcepath", sourcePath(file), file}
-	if c.release >= 21 { // annotation processors have to be asked for from JDK 23 on
-		args = append(args, "-proc:full")
-	}
-	err := c.compile(ctx, args...)
+	// Without -proc, javac does not run annotation processors such as Lombok.
+	err := c.compile(ctx, "-proc:full", "-d", classes, "-cp", classpath, "-sourcepath", sourcePath(file), file)
 	if failure, is := errors.AsType[*LoadError](err); is && slices.ContainsFunc(filepath.SplitList(classpath), hasLombok) {
 		failure.Message = "it does not compile; Lombok is applied to this file only, so build other sources that need " +
 			"it first, and put their classes in --classpath"

@@ -87,7 +87,7 @@ func javaStarterOf(subject string) starter {
 	} else {
 		root, _ = filepath.Rel(here, filepath.Dir(project))
 		below, _ = filepath.Rel(filepath.Dir(project), here)
-		other = "the project's tests, with JUnit 5"
+		other = "the project's tests, with JUnit 5 or later"
 	}
 	lock, _ := json.Marshal(filepath.Join(below, s.lock.path)) // a string literal of Java too
 	s.runners = append(s.runners, starterFile{

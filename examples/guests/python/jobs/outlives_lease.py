@@ -1,4 +1,4 @@
-"""An asyncio job whose work takes longer than its lease. It needs Python 3.11.
+"""An asyncio job whose work takes longer than its lease.
 
 Job       fails without a fault: it never renews the lease.
 Repaired  passes. It declares stops, so not even a partition may cause an overlap.

@@ -48,7 +48,7 @@ var ecosystems = map[Language]ecosystem{
 	},
 	Java: {
 		manifests: []string{"examples/guests/maven/pom.xml"}, version: `>%s</artifactId>\s*<version>([^<]+)`,
-		install: "mvn -q -B org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies -DoutputDirectory=lib",
+		install: "mvn -q -B org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies -DoutputDirectory=lib",
 	},
 }
 

@@ -35,7 +35,7 @@ def case_elapsed(m, call):
 
 
 def case_wall(m, call):
-    dates = [datetime.datetime.now(), datetime.datetime.today(), datetime.datetime.now(datetime.timezone.utc)]
+    dates = [datetime.datetime.now(), datetime.datetime.today(), datetime.datetime.now(datetime.UTC)]
     times = [time.time(), time.time_ns() / 1e9, time.mktime(time.gmtime()), time.clock_gettime(time.CLOCK_REALTIME)]
     for seconds in times + [date.timestamp() for date in dates]:
         print(int(seconds) % 86400 // 10 * 10)

@@ -10,9 +10,8 @@ import shutil
 import subprocess
 import sys
 import tempfile
-from pathlib import Path
-
 import tomllib
+from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "picklock" / "releases"
@@ -67,7 +66,7 @@ def install_java(directory: Path, packages: dict[str, str]) -> None:
         f"<project><modelVersion>4.0.0</modelVersion>{artifact('example', 'release', 1)}"
         f"<dependencies>{dependencies}</dependencies></project>"
     )
-    goal = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies"
+    goal = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies"
     call(directory, "mvn", "-q", "-B", goal, "-DoutputDirectory=lib")
 
 

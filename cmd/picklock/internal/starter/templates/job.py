@@ -20,7 +20,7 @@ class Job:
     longest = 20  # seconds: how long the work can take
     strict = "unknown-lock-keys"  # fail if the lock is not found; m.lock_keys("lock:*") then names it
 
-    def __init__(self, m: "picklock.JobMachine") -> None:
+    def __init__(self, m: picklock.JobMachine) -> None:
         self.client = redis.Redis.from_url(m.url, socket_timeout=2)
         self.work = m.work  # stands in for the work that the lock protects
 

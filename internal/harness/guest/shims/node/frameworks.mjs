@@ -17,8 +17,6 @@ export class Registry {
   commonJS = {};
   /** @type {Map<string, import('node:vm').Module>} */
   esModules = new Map();
-  /** @type {import('node:vm').Module[]} Node 20 crashes if a linked module is collected before it is evaluated. */
-  replacements = [];
 }
 
 /** @type {(replaced: string) => Instance[]} An instance suits only machines that replace the same modules. */

@@ -13,9 +13,8 @@ import * as paths from './paths.mjs';
 import * as identity from './process.mjs';
 import * as timers from './timers.mjs';
 
-const [major, minor] = process.versions.node.split('.').map(Number);
-if (major < 20 || (major === 20 && minor < 12)) {
-  console.error('picklock needs Node.js 20.12 or later');
+if (parseInt(process.versions.node) < 26) {
+  console.error('picklock needs Node.js 26 or later; name another node with --runtime');
   process.exit(1);
 }
 

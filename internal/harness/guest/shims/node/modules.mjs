@@ -336,9 +336,7 @@ class Graph {
     if (typeof found !== 'string') {
       const { exports, isInert } = found;
       const keys = [...Object.keys(exports ?? {}), ...(isInert ? namesIn(parent) : [])];
-      const module = wrap(exports, Object.hasOwn(exports ?? {}, 'default') ? exports.default : exports, keys);
-      registryOf(parent).replacements.push(module);
-      return module;
+      return wrap(exports, Object.hasOwn(exports ?? {}, 'default') ? exports.default : exports, keys);
     }
     const known = registryOf(found).esModules.get(found);
     if (known) {

@@ -6,8 +6,8 @@ The Go package guest documents the protocol.
 import gc
 import sys
 
-if sys.hexversion < 0x030A0000:
-    sys.exit("picklock needs Python 3.10 or later")
+if sys.hexversion < 0x030F0000:
+    sys.exit("picklock needs Python 3.15 or later; name another python with --runtime")
 
 from picklock_shim import bytecode
 

@@ -66,7 +66,7 @@ def _now(cls: type[datetime.datetime], tz: datetime.tzinfo | None = None) -> dat
 
 
 def _utcnow(cls: type[datetime.datetime]) -> datetime.datetime:
-    return _now(cls, datetime.timezone.utc).replace(tzinfo=None)
+    return _now(cls, datetime.UTC).replace(tzinfo=None)
 
 
 def _today(cls: type[datetime.date]) -> datetime.date:

@@ -157,5 +157,4 @@ class Caller:
                 outcome.set_result(await result if inspect.isawaitable(result) else result)
             except (Exception, asyncio.CancelledError) as error:
                 outcome.set_exception(error)
-            if hasattr(self._task, "uncancel"):
-                self._task.uncancel()
+            self._task.uncancel()

@@ -176,7 +176,7 @@ class _Entries(contextlib.AbstractContextManager["_Entries"]):
     def __init__(self, directory: Any, names: list[str]) -> None:
         self._rest = (_Entry(os.fsdecode(directory), name) for name in names)
 
-    def __iter__(self) -> "_Entries":
+    def __iter__(self) -> _Entries:
         return self
 
     def __next__(self) -> _Entry:

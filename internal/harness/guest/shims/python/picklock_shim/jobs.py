@@ -60,7 +60,7 @@ class _Done(Coroutine[None, None, None]):
     def close(self) -> None:
         """Does nothing: the duty is done."""
 
-    def __await__(self) -> Generator[None, None, None]:
+    def __await__(self) -> Generator[None]:
         yield from ()
 
 

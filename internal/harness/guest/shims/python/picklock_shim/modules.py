@@ -181,7 +181,8 @@ def _take_out(names: set[str]) -> dict[str, ModuleType]:
 def _claim_entries(machine: scheduler.Machine) -> None:
     known = _common | _processes.of(machine).borrowed
     expected = map(known.get, sys.modules, itertools.repeat(known))
-    machine.module_names.update(itertools.compress(sys.modules, map(operator.is_not, sys.modules.values(), expected)))
+    differs = map(operator.is_not, sys.modules.values(), expected, strict=False)
+    machine.module_names.update(itertools.compress(sys.modules, differs))
 
 
 def borrowed() -> dict[str, ModuleType]:

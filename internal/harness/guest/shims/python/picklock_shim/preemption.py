@@ -69,7 +69,7 @@ def _points(path: str, module: str) -> frozenset[int]:
         return frozenset()
     try:
         return _lines(Path(path).read_bytes())
-    except (OSError, SyntaxError, ValueError):  # generated code has no source
+    except OSError, SyntaxError, ValueError:  # generated code has no source
         return frozenset()
 
 

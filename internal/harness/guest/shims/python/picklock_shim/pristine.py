@@ -5,7 +5,6 @@ and native code are out of its reach.
 """
 
 import contextlib
-import functools
 import gc
 import sys
 from collections import OrderedDict, defaultdict, deque
@@ -13,7 +12,7 @@ from collections.abc import Iterable, Iterator
 from types import ModuleType
 from typing import Any
 
-from . import threads, versions
+from . import threads
 
 _MAPPINGS = (dict, defaultdict, OrderedDict)
 _SEQUENCES = (list, deque)
@@ -104,7 +103,6 @@ def loading() -> Iterator[None]:
         for part in changed:
             part.saved = part.live.copy()
         _save(modules)
-        _tracker.cache_clear()
         for part in changed:
             _save(list(part.saved.values() if isinstance(part.saved, dict) else part.saved))
 
@@ -114,20 +112,7 @@ def covered() -> Iterable[int]:
     return _seen.keys()
 
 
-@functools.cache
-def _tracker() -> tuple[versions.Watch[_Part], list[_Part]]:
-    """The parts that are watched from now on, and those that have to be compared."""
-    watched = [part for part in _parts if versions.has_version(part.live)]
-    watch = versions.Watch([(part.live, part) for part in watched])
-    for part in watched:
-        part.restore()
-    return watch, [part for part in _parts if not versions.has_version(part.live)]
-
-
 def restore() -> None:
-    watch, compared = _tracker()
-    for part in watch.written():
-        part.restore()
-    for part in compared:
+    for part in _parts:
         if part.changed():
             part.restore()

@@ -123,7 +123,7 @@ class _InertModule(ModuleType):
             return getattr(self.__attribute, name)
         return _attribute(self, name)
 
-    def _submodule(self, name: str) -> "_InertModule":
+    def _submodule(self, name: str) -> _InertModule:
         module = _InertModule(f"{self.__name__}.{name}")
         module.__attribute = vars(self).get(name, getattr(self.__attribute, name, None))
         return module

@@ -14,7 +14,7 @@ import sys
 import traceback
 from _thread import allocate_lock, get_ident, start_new_thread
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from . import host
 
@@ -23,7 +23,6 @@ if TYPE_CHECKING:
     import threading
     from types import ModuleType
 
-_T = TypeVar("_T")
 
 NEVER = math.inf
 FIRST_ID = 1 << 20  # no real file descriptor is this high
@@ -79,16 +78,16 @@ class Machine:
             host.send(action)
 
 
-class Local(Generic[_T]):
+class Local[T]:
     """A variable of another module that has one value for each machine."""
 
-    def __init__(self, create: Callable[[], _T]) -> None:
+    def __init__(self, create: Callable[[], T]) -> None:
         self._create = create
 
-    def of(self, owner: Machine) -> _T:
+    def of(self, owner: Machine) -> T:
         if self not in owner.locals:
             owner.locals[self] = self._create()
-        value: _T = owner.locals[self]
+        value: T = owner.locals[self]
         return value
 
 

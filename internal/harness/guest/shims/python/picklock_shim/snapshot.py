@@ -18,7 +18,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from types import CellType, CodeType, FrameType, FunctionType, MemberDescriptorType
 from typing import Any, cast
 
-from . import patch, versions
+from . import patch
 
 _GROUP = 128  # objects that are compared at once
 _ABSENT = object()
@@ -38,7 +38,7 @@ class _Count:
     def __init__(self, start: float = 0, step: float = 1) -> None:
         self._next, self._step = start, step
 
-    def __iter__(self) -> "_Count":
+    def __iter__(self) -> _Count:
         return self
 
     def __next__(self) -> float:
@@ -60,7 +60,7 @@ def restorable() -> Iterator[None]:
 
 
 def _same(now: Iterable[object], saved: Iterable[object]) -> bool:
-    return all(map(operator.is_, now, saved))
+    return all(map(operator.is_, now, saved, strict=False))
 
 
 class _Container:
@@ -76,7 +76,7 @@ class _Container:
         self.saved = [tuple(view) for view in self.views]
 
     def restore_if_changed(self, displaced: list[object]) -> None:
-        if len(self.views[0]) != len(self.saved[0]) or not all(map(_same, self.views, self.saved)):
+        if len(self.views[0]) != len(self.saved[0]) or not all(map(_same, self.views, self.saved, strict=True)):
             displaced.extend(_flatten(self.views))
             self.restore()
 
@@ -145,7 +145,7 @@ def _slots(cls: type) -> list[Any]:
 def _read(slot: Any, owner: object) -> object:
     try:
         return slot.__get__(owner)
-    except (AttributeError, ValueError):
+    except AttributeError, ValueError:
         return _ABSENT
 
 
@@ -239,11 +239,9 @@ class Snapshot:
                     self._empty.append(value)
                 elif not is_foreign(value):
                     pending.extend(self._save(value))
-        self._watch = versions.Watch([(c.owner, c) for c in self._containers if versions.has_version(c.owner)])
-        compared = [c for c in self._containers if not versions.has_version(c.owner)]
         self._groups: list[_EmptyDictionaries | _Containers | _Records | _Functions | _Registries] = [
             _EmptyDictionaries(self._empty),
-            *(_Containers(compared[i : i + _GROUP]) for i in range(0, len(compared), _GROUP)),
+            *(_Containers(self._containers[i : i + _GROUP]) for i in range(0, len(self._containers), _GROUP)),
             *(_Records(self._records[i : i + _GROUP]) for i in range(0, len(self._records), _GROUP)),
             _Functions(self._functions),
             _Registries(self._abstract),
@@ -278,8 +276,6 @@ class Snapshot:
     def restore(self) -> list[object]:
         """Returns the values that it has displaced. Their finalizers may change the objects again."""
         displaced: list[object] = []
-        for container in self._watch.written():
-            container.restore_if_changed(displaced)
         for group in self._groups:
             group.restore(displaced)
         for generator, state in self._generators:

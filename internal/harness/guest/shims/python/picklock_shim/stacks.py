@@ -1,6 +1,5 @@
 """Tells the lock's own code from Python, the shim and the client libraries, and reports failures."""
 
-import builtins
 import contextlib
 import contextvars
 import functools
@@ -10,7 +9,7 @@ import sys
 import traceback
 from collections.abc import Iterable
 from types import FrameType
-from typing import Any, NoReturn
+from typing import NoReturn
 
 from . import host, scheduler
 
@@ -23,7 +22,6 @@ _INSTALLED = re.compile(r".*/(?:site|dist)-packages/")
 _CLIENT = re.compile(r"(redis|valkey)/(?!(asyncio/)?lock\.py)|kazoo/(?!recipe/)|async_timeout/")
 _INERT = re.compile(r"\b(Inert|_InertType|_InertModule)\b")  # Python names the type of a value that does not fit
 _RETRY = re.compile(r"/(redis|valkey)/(asyncio/)?retry\.py$")
-_GROUP: Any = getattr(builtins, "BaseExceptionGroup", ())  # since Python 3.11
 _MAX_CAUSES = 3
 
 # What these say is wrong with the code, like a panic in Go. Any other exception is the error result of a call.
@@ -98,7 +96,7 @@ def chain(error: BaseException | None, suppressed: bool = False) -> list[BaseExc
     while error is not None and id(error) not in found:
         found[id(error)] = error
         context = error.__context__ if suppressed or not error.__suppress_context__ else None
-        members = error.exceptions if isinstance(error, _GROUP) else ()
+        members = error.exceptions if isinstance(error, BaseExceptionGroup) else ()
         error = next((cause for cause in (*members, error.__cause__, context) if cause is not None), None)
     return list(found.values())
 

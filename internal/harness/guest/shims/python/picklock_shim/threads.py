@@ -4,7 +4,6 @@ import _thread
 import _threading_local
 import contextvars
 import queue
-import sys
 import threading
 from collections.abc import Callable
 from typing import Any
@@ -42,8 +41,8 @@ def _task(thread: threading.Thread) -> scheduler.Task | None:
 
 def _run(thread: threading.Thread) -> None:
     try:
-        context = vars(thread).get("_context")  # since Python 3.14
-        if isinstance(context, contextvars.Context) and sys.hexversion >= 0x030E0000:
+        context = vars(thread).get("_context")
+        if isinstance(context, contextvars.Context):
             context.run(scheduler.purpose.set, scheduler.purpose.get())
             context.run(thread.run)
         else:

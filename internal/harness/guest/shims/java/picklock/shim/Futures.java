@@ -57,7 +57,7 @@ public final class Futures {
         }
     }
 
-    /** Before JDK 25, CompletableFuture itself starts a thread for each task if the common pool has only one. */
+    /** Each task of the common pool gets a thread of its own. */
     @Hook(value = "java/util/concurrent/ForkJoinPool", receiver = true)
     public static void execute(Object pool, Runnable task) {
         if (pool != ForkJoinPool.commonPool()) {

@@ -36,7 +36,7 @@ final class Hooks {
                 }
             }
         }
-        // The executors of JDK 21 start their threads through this overload.
+        // Executors start their threads through this overload.
         BODIES.put("java/lang/Thread.start Ljdk/internal/vm/ThreadContainer;", BODIES.get("java/lang/Thread.start"));
         OWNERS.addAll(List.of(StaticsRewriter.FIELD, StaticsRewriter.ANNOTATION, MethodTypes.OWNER));
         for (String method : Escapes.FORBIDDEN.keySet()) {

@@ -9,6 +9,7 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodHandles.Lookup;
 import java.lang.invoke.MethodType;
+import java.lang.runtime.SwitchBootstraps;
 
 /**
  * Links the pattern switches that have enum constants as labels. The JDK remembers the first constant that it sees and
@@ -32,12 +33,7 @@ public final class Switches {
                 resolved[i] = new Constant(enumOf(label, lookup), label.constantName());
             }
         }
-        if (!hasConstant) { // the class is a preview in JDK 17, so it cannot be named here
-            return (CallSite) Class.forName(BOOTSTRAPS.replace('/', '.'))
-                    .getMethod("typeSwitch", Lookup.class, String.class, MethodType.class, Object[].class)
-                    .invoke(null, lookup, name, type, labels);
-        }
-        return link(type, resolved);
+        return hasConstant ? link(type, resolved) : SwitchBootstraps.typeSwitch(lookup, name, type, labels);
     }
 
     /** Its labels are the names of constants, and classes. */

@@ -35,7 +35,7 @@ class Draft:
     guesses: tuple[Line, ...] = ()
     items: int = 1  # of a loop over a stub
 
-    def adding(self, *lines: Line) -> "Draft":
+    def adding(self, *lines: Line) -> Draft:
         return replace(self, guesses=tuple({(g.function, g.name): g for g in self.guesses + lines}.values()))
 
     def has(self, name: str) -> bool:

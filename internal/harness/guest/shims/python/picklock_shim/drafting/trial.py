@@ -32,7 +32,7 @@ class Call:
     words: list[str]  # its keywords, and its first argument if that is a string
     present: frozenset[str]  # the keys when it began
     created: frozenset[str]  # by then
-    callers: list["Call"]  # of the application's functions, the outermost first
+    callers: list[Call]  # of the application's functions, the outermost first
     in_loop: bool
     requests: bool = False  # it has sent some
 

@@ -89,7 +89,7 @@ def call_client(owner: stubs.Owner, function: Any, args: tuple[Any, ...], option
         return {"field": repr(value)} if parameter == "mapping" else repr(value)
 
     if any(stubs.within((args, options))):
-        args = tuple(map(convert, _named(function, args), args))
+        args = tuple(map(convert, _named(function, args), args, strict=False))
         options = {key: convert(key, value) for key, value in options.items()}
     return function(*args, **options)
 
@@ -127,7 +127,7 @@ def call(owner: stubs.Owner, function: Callable[..., Any], args: tuple[Any, ...]
         return function(args[0], args[1] if len(args) > 1 else stubs.derive(stub, "[]"))
     try:
         return function(*args, **options)
-    except (TypeError, ValueError, AttributeError, LookupError, ArithmeticError, FileNotFoundError):
+    except TypeError, ValueError, AttributeError, LookupError, ArithmeticError, FileNotFoundError:
         if any(map(inspect.isroutine, args)):  # the error may be that of a callback
             raise
         return stub

@@ -24,7 +24,7 @@ class Process:
     point: str
     lease: float
 
-    def __init__(self, m: "picklock.Machine") -> None:
+    def __init__(self, m: picklock.Machine) -> None:
         self.words, self.machine = set(self.point.split(".")), m.name
         self.db = redis.Redis(m.host, m.port, socket_timeout=2, socket_connect_timeout=2, decode_responses=True)
         self.around = Surroundings(self.db, self.words, m.name, int(self.lease * 1000))
@@ -91,7 +91,7 @@ class Hold:
 
 
 class Application(Process):
-    def __init__(self, m: "picklock.JobMachine") -> None:
+    def __init__(self, m: picklock.JobMachine) -> None:
         super().__init__(m)
         self.m = m
 
@@ -199,7 +199,7 @@ class HandlerProgram(Application):
 
 
 class LoopProgram(Application):
-    def __init__(self, m: "picklock.JobMachine") -> None:
+    def __init__(self, m: picklock.JobMachine) -> None:
         super().__init__(m)
         self.stopped = threading.Event()
 
@@ -240,11 +240,11 @@ class LoopProgram(Application):
 
 
 class LockProgram(Process):
-    def __init__(self, m: "picklock.Machine") -> None:
+    def __init__(self, m: picklock.Machine) -> None:
         super().__init__(m)
         self.hold = Hold(self, "mutex:" + m.key, m.lease)
 
-    def lock(self, call: "picklock.Call") -> bool:
+    def lock(self, call: picklock.Call) -> bool:
         end = time.monotonic() + (float("inf") if call.wait is None else call.wait)
         self.around.before_lock()
         while not self.hold.attempt():

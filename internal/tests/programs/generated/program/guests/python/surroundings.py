@@ -7,7 +7,7 @@ import redis
 
 
 class Surroundings:
-    def __init__(self, db: "redis.Redis", words: set[str], machine: str, ttl: int) -> None:
+    def __init__(self, db: redis.Redis, words: set[str], machine: str, ttl: int) -> None:
         self.db, self.words, self.machine, self.ttl = db, words, machine, ttl
 
     def send(self, word: str, *command: object) -> object:
