@@ -12,7 +12,8 @@ tools=$cache/picklock/ci
 picklock=$scratch/bin/picklock
 # shellcheck disable=SC2034 # for the scripts that source this one
 programs=internal/tests/programs # the module of the programs that test picklock
-export PATH=$PATH:$cache/picklock-delve/bin:$tools/node/bin
+python_tests=$tools/python-tests python_linters=$tools/python-linters
+export PATH=$python_tests/bin:$PATH:$tools/bin
 mkdir -p "$scratch/bin" "$scratch/tree"
 
 build() {
@@ -22,15 +23,11 @@ build() {
 }
 
 packages() {
-	apt_install chromium default-jdk-headless iproute2 junit5 libcurator-recipes-java liblogback-java libxml2-utils maven \
-		python3-kazoo python3-redis python3-venv redis-server shellcheck zookeeper
-	# Delve has to be as new as Go, and Debian's is not.
-	conda_install "$cache/picklock-delve" dlv --no-deps delve=1.26.0
-	if ! node -e 'process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)' 2>/dev/null; then
-		conda_install "$tools/node" node nodejs
-		ln -s "$tools/node/bin/node" "$scratch/bin/node"
-	fi
-	ln -s /usr/bin/python3 "$scratch/bin/python3"
+	apt_install chromium iproute2 junit5 libcurator-recipes-java liblogback-java libxml2-utils redis-server shellcheck \
+		zookeeper
+	# Delve has to be as new as Go, and neither Debian's nor conda-forge's is.
+	GOBIN=$tools/bin go install github.com/go-delve/delve/cmd/dlv@v1.28.0
+	pip_install "$python_tests" -r examples/guests/python/requirements.txt
 
 	# The guests' libraries go into a copy, so nothing is left in the tree.
 	tar -c --exclude node_modules --exclude maven/lib internal/harness/guest internal/release examples/guests \
@@ -40,7 +37,7 @@ packages() {
 	maven_install examples/guests/maven
 }
 
-# with_guests COMMAND...: runs it with the built commands, Debian's Python and the guests' libraries.
+# with_guests COMMAND...: runs it with the built commands and the guests' libraries.
 with_guests() {
 	PATH=$scratch/bin:$PATH PICKLOCK_GUEST_EXAMPLES=$scratch/tree/examples/guests \
 		CLASSPATH=/usr/share/java/slf4j-nop.jar:/usr/share/java/curator-recipes.jar "$@"
@@ -87,6 +84,14 @@ conda_install() {
 	[ -x "$1/bin/$2" ] || micromamba create --quiet --yes --prefix "$1" --override-channels --channel conda-forge "${@:3}"
 }
 
+# pip_install ENVIRONMENT ARGUMENT...: installs packages in a virtual environment, which is kept between runs.
+pip_install() {
+	[ -x "$1/bin/pip" ] || python3 -m venv "$1"
+	"$1/bin/pip" install --quiet --disable-pip-version-check "${@:2}"
+}
+
+install_python_linters() { pip_install "$python_linters" ruff==0.17.8 mypy==2.5.0; }
+
 # npm_install DIRECTORY: gives the copy of a directory its packages, which are kept between runs.
 npm_install() {
 	local kept
@@ -94,7 +99,7 @@ npm_install() {
 	if [ ! -e "$kept/node_modules/.package-lock.json" ]; then
 		mkdir -p "$kept"
 		cp "$1"/package{,-lock}.json "$kept"
-		PATH=$scratch/bin:$PATH npm ci --prefix "$kept" --ignore-scripts --no-audit --no-fund --loglevel error
+		npm ci --prefix "$kept" --ignore-scripts --no-audit --no-fund --loglevel error
 	fi
 	ln -sfn "$kept/node_modules" "$scratch/tree/$1/node_modules"
 }
@@ -104,7 +109,7 @@ maven_install() {
 	local kept
 	kept=$tools/maven-$(sha256sum <"$1/pom.xml" | cut -c1-16)
 	if [ ! -e "$kept/complete" ]; then
-		mvn -q -B -f "$scratch/tree/$1" org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies \
+		mvn -q -B -f "$scratch/tree/$1" org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies \
 			-DoutputDirectory="$kept/lib"
 		touch "$kept/complete"
 	fi
