@@ -23,7 +23,7 @@ func (m *Machine) Cluster(change ...func(*redis.ClusterOptions)) *redis.ClusterC
 			return runner.RedisOptions(m.env.Context, m.env.Dial, address).Dialer(ctx, network, address)
 		},
 		Protocol: o.Protocol, DisableIdentity: true, PoolSize: o.PoolSize, DialerRetries: o.DialerRetries,
-		MinRetryBackoff: o.MinRetryBackoff, MaxRetryBackoff: o.MaxRetryBackoff,
+		PipelinePoolSize: o.PipelinePoolSize, MinRetryBackoff: o.MinRetryBackoff, MaxRetryBackoff: o.MaxRetryBackoff,
 		ReadTimeout: o.ReadTimeout, WriteTimeout: o.WriteTimeout, DialTimeout: o.DialTimeout,
 		MaintNotificationsConfig: o.MaintNotificationsConfig,
 	}

@@ -11,10 +11,10 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// clientWithPipelinePool has a separate pool for pipelines on every version of go-redis, and counts its dials.
+// clientWithPipelinePool has a separate pool for pipelines, and counts its dials.
 func (l *link) clientWithPipelinePool(dials *atomic.Int32) *redis.Client {
 	client := l.clientWith(redis.Options{
-		PipelinePoolSize: 10, PipelineReadBufferSize: 1 << 16,
+		PipelinePoolSize: 10,
 		Dialer: func(ctx context.Context, network, address string) (net.Conn, error) {
 			dials.Add(1)
 			return l.dial(ctx, network, address)

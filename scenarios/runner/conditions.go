@@ -33,7 +33,7 @@ func applyScenario(machine context.Context, o *goredis.Options) *goredis.Options
 	}
 	if machine.Value(rulesKey{}).(*rules).clientDefaults { // zero selects the default of the user's version of go-redis
 		o.Protocol, o.MaxRetries, o.DialerRetries, o.ReadTimeout, o.WriteTimeout, o.DialTimeout = 0, 0, 0, 0, 0, 0
-		o.MinRetryBackoff, o.MaxRetryBackoff = retryBackoff, retryBackoff
+		o.PipelinePoolSize, o.MinRetryBackoff, o.MaxRetryBackoff = 0, retryBackoff, retryBackoff
 	}
 	if s.Pool > 0 && sim.Instrumented() { // see poolSize
 		o.PoolSize = s.Pool

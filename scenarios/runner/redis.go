@@ -298,7 +298,8 @@ func RedisOptions(
 	quiet()
 	return applyScenario(machine, &goredis.Options{
 		Addr: "127.0.0.1:6379", Protocol: 2, DisableIdentity: true, MaxRetries: -1, PoolSize: poolSize,
-		MinRetryBackoff: -1, MaxRetryBackoff: -1,
+		// Without retries, a broken connection in a second pool would fail a pipeline long after the fault.
+		PipelinePoolSize: -1, MinRetryBackoff: -1, MaxRetryBackoff: -1,
 		ReadTimeout: clientTimeout, WriteTimeout: clientTimeout, DialTimeout: clientTimeout, DialerRetries: 1,
 		Dialer: func(ctx context.Context, network, _ string) (net.Conn, error) {
 			if err := machine.Err(); err != nil {

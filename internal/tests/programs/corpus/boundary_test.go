@@ -26,7 +26,7 @@ var boundaryRows = []row{
 
 	// The fault was over with most of the lease left.
 	{
-		design: boundary("long-backoff"), bug: "broken", defect: "overlap/unrenewed/unanswered", blames: "base.script.func1",
+		design: boundary("long-backoff"), bug: "broken", defect: "overlap/unrenewed/unanswered", blames: "base.watchdog",
 		suite: "production-renewal", scenario: outlastsErrors + faults("loading redis for 100ms at 450ms"),
 	},
 	{
@@ -44,11 +44,11 @@ var boundaryRows = []row{
 
 	// An early end excuses the overlap, but not that the hold goes on.
 	{
-		design: boundary("restoring-extend"), bug: "broken", defect: "lease/unchecked/extend", blames: "base.script.func1",
+		design: boundary("restoring-extend"), bug: "broken", defect: "lease/unchecked/extend", blames: "base.restoring.func1",
 		suite: "extremes", scenario: clients("lock, work 300ms, extend, write, unlock", visitsAtOnce) + evictedEarly,
 	},
 	{
-		design: boundary("restoring-watchdog"), bug: "broken", defect: "lease/unchecked/revived", blames: "base.script.func1",
+		design: boundary("restoring-watchdog"), bug: "broken", defect: "lease/unchecked/revived", blames: "base.restoring.func1",
 		suite: "extremes", scenario: clients("lock, work 1500ms, write, unlock", visitsAtOnce) + evictedEarly,
 	},
 

@@ -20,7 +20,7 @@ var trialRows = []row{
 	},
 	{
 		design: port("missingArgument"), bug: "reported",
-		defect: "errors/needless/acquire", blames: "leased.scriptOn.func1", suite: "acquire-faults",
+		defect: "errors/needless/acquire", blames: "leased.undo", suite: "acquire-faults",
 	},
 	{
 		design: port("firstReadersGate"), bug: "reported",
@@ -28,11 +28,11 @@ var trialRows = []row{
 	},
 	{
 		design: port("leaderAfterLoss"), bug: "reported",
-		defect: "overlap/unrenewed/gave-up", blames: "leased.scriptOn.func1", suite: "cut-renewing",
+		defect: "overlap/unrenewed/gave-up", blames: "leased.renew.func1", suite: "cut-renewing",
 	},
 	{
 		design: port("fixedDeadline"), bug: "reported",
-		defect: "errors/needless/loss-signal", blames: "leased.scriptOn.func1", suite: "acquire-faults",
+		defect: "errors/needless/loss-signal", blames: "leased.renew.func1", suite: "acquire-faults",
 	},
 	{
 		design: port("swapAfterRelease"), bug: "reported",
@@ -44,7 +44,7 @@ var trialRows = []row{
 	},
 	{
 		design: port("countThenJoin"), bug: "reported",
-		defect: "overlap/unchecked/limit", blames: "leased.scriptOn.func1", suite: "acquire-faults",
+		defect: "overlap/unchecked/limit", blames: "both.func1", suite: "acquire-faults",
 	},
 	{
 		design: port("releaseOnNewObject"), bug: "reported",

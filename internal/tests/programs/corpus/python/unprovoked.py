@@ -77,7 +77,7 @@ class ExpectsRaces(Races):
 
 class Lock:
     def __init__(self, m):
-        self.m, self.db, self.token = m, redis.Redis(m.host, m.port, socket_timeout=0.2), None
+        self.m, self.db, self.token = m, redis.Redis(m.host, m.port, socket_timeout=0.2, retry=None), None
 
     def lock(self, call):
         if self.token:
