@@ -114,13 +114,13 @@ func (s *hashSet) list(to []string) []string {
 }
 
 // listClone appends the members in the order of a clone of the set, whose table is as large as its size asks for and
-// not as it once was.
+// not as it once was. The size is that of JDK 25; JDK 17 doubles a table that would be exactly three quarters full.
 func (s *hashSet) listClone(to []string) []string {
 	if s.size == 0 {
 		return to
 	}
 	buckets := 1
-	for buckets < s.size*4/3+1 {
+	for buckets*3 < s.size*4 {
 		buckets *= 2
 	}
 	clone := hashSet{}
