@@ -1,6 +1,6 @@
 // The cases of TestConformance, by the lock's key.
 import { execFileSync } from 'node:child_process';
-import { getRandomValues, randomBytes, randomInt, randomUUID } from 'node:crypto';
+import { getRandomValues, randomBytes, randomInt, randomUUID, randomUUIDv7 } from 'node:crypto';
 import { once } from 'node:events';
 import http from 'node:http';
 import net from 'node:net';
@@ -36,6 +36,11 @@ const cases = {
   },
   wall() {
     const times = [Date.now(), new Date(), Date.parse(Date()), performance.timeOrigin + performance.now()];
+    const { Now } = Temporal;
+    const zoned = [Now.plainDateTimeISO().toZonedDateTime('UTC'), Now.zonedDateTimeISO('Asia/Tokyo')];
+    zoned.push(Now.plainDateISO().toZonedDateTime({ timeZone: 'UTC', plainTime: Now.plainTimeISO() }));
+    times.push(...[Now.instant(), ...zoned].map((time) => time.epochMilliseconds));
+    times.push(parseInt(randomUUIDv7().replace('-', '').slice(0, 12), 16));
     print(...times.map((time) => Math.floor((time % 86400e3) / 10e3) * 10));
   },
   async timers() {
@@ -53,7 +58,7 @@ const cases = {
   },
   random() {
     print(Math.random(), randomBytes(8).join(), randomInt(2 ** 40), randomUUID(), crypto.randomUUID());
-    print(getRandomValues(new Uint32Array(2)), crypto.getRandomValues(new Uint32Array(2)));
+    print(getRandomValues(new Uint32Array(2)), crypto.getRandomValues(new Uint32Array(2)), randomUUIDv7());
   },
   identity: () => print(process.pid, hostname()),
   processors: () => print(availableParallelism(), cpus().length),

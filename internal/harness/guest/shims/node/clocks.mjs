@@ -18,6 +18,21 @@ function hrtime([seconds, nanoseconds] = [0, 0]) {
 }
 hrtime.bigint = () => BigInt(read('monotonic')) * 1000n;
 
+const instant = () => Temporal.Instant.fromEpochNanoseconds(BigInt(Math.floor(read('wall'))) * 1000n);
+
+/** @param {Temporal.TimeZoneLike} zone */
+const zoned = (zone = Temporal.Now.timeZoneId()) => instant().toZonedDateTimeISO(zone);
+
+function installTemporal() {
+  patch(Temporal.Now, {
+    instant,
+    zonedDateTimeISO: zoned,
+    plainDateTimeISO: (/** @type {string} */ zone) => zoned(zone).toPlainDateTime(),
+    plainDateISO: (/** @type {string} */ zone) => zoned(zone).toPlainDate(),
+    plainTimeISO: (/** @type {string} */ zone) => zoned(zone).toPlainTime(),
+  });
+}
+
 export function install() {
   const SimulatedDate = new Proxy(Date, {
     construct: (RealDate, args, target) => Reflect.construct(RealDate, args.length ? args : [now()], target),
@@ -30,4 +45,5 @@ export function install() {
   Object.defineProperty(performance, 'timeOrigin', { get: () => (machine.wall - machine.monotonic) / 1000 });
   patch(process, { hrtime, uptime });
   patch(os, { uptime });
+  if ('Temporal' in globalThis) installTemporal(); // Node can be built without it
 }

@@ -29,6 +29,11 @@ function randomUUID() {
     .replace(/(.{8})(.{4})(.{3})(.{3})/, '$1-$2-4$3-a$4-');
 }
 
+function randomUUIDv7() {
+  const time = Date.now().toString(16).padStart(12, '0');
+  return (time + randomBytes(9).toString('hex')).replace(/(.{8})(.{4})(.{3})(.{3})/, '$1-$2-7$3-a$4-');
+}
+
 /**
  * Lets a function take a callback as its last argument.
  * @param {(...args: any[]) => unknown} draw
@@ -48,5 +53,6 @@ export function install() {
     randomFillSync: fill,
     randomInt: withCallback(randomInt),
     randomUUID,
+    randomUUIDv7,
   });
 }
