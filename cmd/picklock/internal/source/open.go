@@ -70,12 +70,19 @@ func (in *LockSource) openGuest(cmd *cobra.Command, f *guestFlags, messages io.W
 	})
 	if errors.Is(err, context.DeadlineExceeded) {
 		return errBudget
-	} else if failure, is := errors.AsType[*guest.LoadError](err); is && ctx.Err() == nil {
+	} else if ctx.Err() == nil {
+		PrintLoadDetail(messages, err)
+	}
+	return err
+}
+
+// PrintLoadDetail prints what a runtime or a compiler has said about a file that could not be loaded.
+func PrintLoadDetail(messages io.Writer, err error) {
+	if failure, is := errors.AsType[*guest.LoadError](err); is {
 		for line := range strings.Lines(strings.ReplaceAll(failure.Detail, "\t", "    ")) {
 			fmt.Fprintln(messages, visible.Line(strings.TrimSuffix(line, "\n")))
 		}
 	}
-	return err
 }
 
 // withinBudget ends a context with the budget, if the command has one. That does not count the time of a compiler, so

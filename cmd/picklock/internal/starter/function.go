@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/textfile"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/guest"
@@ -72,6 +73,7 @@ func (f function) writeDraft(cmd *cobra.Command, target, runtime string) error {
 	if interrupted := cli.Interrupted(cmd); interrupted != nil {
 		return interrupted
 	} else if err != nil {
+		source.PrintLoadDetail(cmd.ErrOrStderr(), err)
 		return err
 	}
 	for _, line := range draft.Summary {
