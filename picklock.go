@@ -200,6 +200,7 @@ func (m *Machine) Failover() *redis.FailoverOptions {
 		Protocol: o.Protocol, DisableIdentity: true, PoolSize: o.PoolSize, DialerRetries: o.DialerRetries,
 		MaxRetries: o.MaxRetries, MinRetryBackoff: max(o.MinRetryBackoff, 0), MaxRetryBackoff: max(o.MaxRetryBackoff, 0),
 		ReadTimeout: o.ReadTimeout, WriteTimeout: o.WriteTimeout, DialTimeout: o.DialTimeout,
+		PipelinePoolSize: o.PipelinePoolSize,
 	}
 }
 
