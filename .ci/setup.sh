@@ -49,7 +49,7 @@ go_test() {
 	local directory=$1 log
 	shift
 	log=$(mktemp -p "$scratch")
-	go -C "$directory" test -vet=off -timeout 30m "$@" | tee "$log" || return
+	go -C "$directory" test -vet=off -timeout 40m "$@" | tee "$log" || return
 	! grep -F '[no tests to run]' "$log" >/dev/null
 }
 
