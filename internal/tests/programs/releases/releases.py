@@ -75,7 +75,7 @@ def install_go(directory: Path, packages: dict[str, str]) -> None:
         shutil.copy(HERE / "go" / name, directory)
     # Only a replacement can select a release older than one that picklock itself requires.
     edits = [f"-replace={name}={name}@{version}" for name, version in packages.items()]
-    call(directory, "go", "mod", "edit", f"-replace=github.com/picklock-dev/picklock={HERE.parents[2]}", *edits)
+    call(directory, "go", "mod", "edit", f"-replace=github.com/picklock-dev/picklock={HERE.parents[3]}", *edits)
     call(directory, "go", "list", "-mod=mod", "-test", "-deps", "-f", "{{if false}}{{end}}", ".")
 
 
