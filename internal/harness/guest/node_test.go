@@ -123,9 +123,9 @@ func TestNodeTypeScriptProjects(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// How a class treats its fields shows whose options were used. The defaults are those of TypeScript 5.
+	// How a class treats its fields shows whose options were used. The defaults are those of TypeScript 7.
 	for project, fields := range map[string]string{
-		"bare": "assigns", "init": "defines", "nodenext": "defines", "next": "assigns", "nest": "assigns",
+		"bare": "defines", "init": "defines", "nodenext": "defines", "next": "assigns", "nest": "assigns",
 		"bun": "defines", "vite": "defines", "nx": "defines", "package": "defines",
 	} {
 		if !*allProjects && project != "next" && project != "vite" && project != "package" {
