@@ -21,14 +21,13 @@ func (t *Totals) Conditions() string {
 // Load is the part of Conditions that a reader of a figure needs: the workload, the faults and any doubt.
 func (t *Totals) Load() string {
 	t = t.Only((*Cell).Ran)
-	return wording.Sentences(t.workloadNote(), t.faultsNote(), t.busyProfileNote())
+	return wording.Sentences(t.workloadNote(), t.faultsNote(), t.resendNote(), t.busyProfileNote())
 }
 
 // Method is the rest of Conditions.
 func (t *Totals) Method() string {
 	t = t.Only((*Cell).Ran)
-	return wording.Sentences(t.resendNote(), t.optionsNote(), t.tickNote(), t.windowNote(), t.capacityNote(),
-		t.roundTripNote())
+	return wording.Sentences(t.optionsNote(), t.tickNote(), t.windowNote(), t.capacityNote(), t.roundTripNote())
 }
 
 // Conditions words the workload, the faults and the settings of some runs as the caption of a sweep does. The runs
