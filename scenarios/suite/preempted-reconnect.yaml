@@ -1,7 +1,7 @@
 name: preempted-reconnect
 about: A waiter's goroutines stall while it reconnects and the lock is released.
 needs: user-lock, renewal
-seeds: 30
+seeds: 60
 clients: 3
 program:
   c1: [lock, lead 0.3 leases, unlock]
