@@ -10,6 +10,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/picklock-dev/picklock/checker"
 	tier "github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -46,7 +47,7 @@ func TestApplications(t *testing.T) {
 			if _, seen := done.LoadOrStore(name, ""); seen || r.design.function == nil {
 				continue
 			}
-			first := violatedSteps(t, w.lock(t, r, bug))
+			first := violatedSteps(t, w.lock(t, r, bug), r.design == renewJob || r.design == watchedJob)
 			got := strings.Join(slices.Sorted(maps.Keys(first)), " ")
 			if done.Store(name, got); bug == "" && got != "" || got != want[name] && !*rewriteVerdicts {
 				t.Errorf("%s violates %v, want %q", name, first, want[name])
@@ -55,14 +56,19 @@ func TestApplications(t *testing.T) {
 	})
 }
 
-// violatedSteps has the first case that violates each property.
-func violatedSteps(t *testing.T, l *testedLock) map[string]string {
+// violatedSteps has the first case that violates each property. A design that never stops its work, to test the rules
+// for such jobs, has one kind of overlap with and without a bug, which is left out.
+func violatedSteps(t *testing.T, l *testedLock, neverStops bool) map[string]string {
 	t.Helper()
 	first, row := map[string]string{}, runSteps(t, l)
 	for _, p := range row.Properties {
 		if p.Violated > 0 {
 			first[string(p.Property)] = row.CaseOf(p.First.Seed)
 		}
+	}
+	isOtherOverlap := func(d campaign.Defect) bool { return d.Property == checker.MutualExclusion && d.Name != noDeadline }
+	if neverStops && !slices.ContainsFunc(row.Defects, isOtherOverlap) {
+		delete(first, string(checker.MutualExclusion))
 	}
 	return first
 }
@@ -72,7 +78,8 @@ func runSteps(t *testing.T, l *testedLock) *campaign.Row {
 	t.Helper()
 	c := campaign.Campaign{
 		Scenarios: []*scenarios.Scenario{stepsOf(l).Scenario}, Implementations: []string{l.entry.Name}, Locks: l.locks,
-		Oversleep: true, Workers: campaign.Workers{Command: workerCommand(l.worker.program, l.entry.Name)},
+		Oversleep: true, NameDefects: true,
+		Workers: campaign.Workers{Command: workerCommand(l.worker.program, l.entry.Name)},
 	}
 	rows, err := c.Run(t.Context())
 	if err != nil || rows[0].Failures.Seeds+rows[0].Unstable.Seeds+rows[0].Unsupported.Seeds > 0 {

@@ -42,6 +42,7 @@ var auditRows = []row{
 	{
 		design: cautious, bug: tellsHolder, limitation: "no-loss-signal", warning: scenarios.UnsignalledLoss,
 		scenario: behindHolder("work") + faults("cut c1-redis for 5s silent at 2s", "pause c1 for 10ms at 2100ms"),
+		missed:   "the warning needs a pause in a partition; the suite finds this bug as the defect of the next row",
 	},
 	{
 		design: cautious, bug: tellsHolder, label: "without a pause", defect: noDeadline, blames: "cautiousLock.keep.func1",

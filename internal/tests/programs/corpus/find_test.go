@@ -37,12 +37,10 @@ func TestSuiteFinds(t *testing.T) {
 			r.defect, r.violates, r.warning = "", "", ""
 		}
 		found := r.find(t, l)
-		t.Logf("seed %d of %s", found.Seed, found.Scenario.Name)
 		if anyName && *twinsFlag { // else the failure may be one of the design, and not of the bug
-			if err := r.checkTwin(t, w, found); err != nil {
-				t.Error(err)
-			}
+			found = r.findBeyondTwin(t, l, w, found)
 		}
+		t.Logf("seed %d of %s", found.Seed, found.Scenario.Name)
 		if r.violates != "" {
 			r.checkProperty(t, l, found)
 		}
@@ -55,6 +53,28 @@ func TestSuiteFinds(t *testing.T) {
 	})
 }
 
+// findBeyondTwin returns a seed that the twin passes. If the twin has a defect in the seed that was found, the search
+// accepts that one, as a user would, and begins again.
+func (r row) findBeyondTwin(t *testing.T, l *testedLock, w *worker, found runner.Setup) runner.Setup {
+	t.Helper()
+	var accepted []string
+	for {
+		twin, err := play(w.lock(t, r, ""), found, sim.Full)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if twin.defect == "" || slices.Contains(accepted, twin.defect) {
+			break
+		}
+		accepted = append(accepted, twin.defect)
+		found = r.find(t, l, accepted...)
+	}
+	if err := r.checkTwin(t, w, found); err != nil {
+		t.Error(err)
+	}
+	return found
+}
+
 // nameNeedsItsCase reports whether the row's case was written to bring about its name. In the suite the same bug may
 // take another course, and get another name.
 func (r row) nameNeedsItsCase() bool {
@@ -65,11 +85,11 @@ func (r row) nameNeedsItsCase() bool {
 func (r row) inCode() bool { return strings.HasPrefix(r.defect, "code/") }
 
 // find returns the first default seed of the suite that shows the row's defect, or else its warning. For a row with
-// neither, any defect will do.
-func (r row) find(t *testing.T, l *testedLock) runner.Setup {
+// neither, any defect will do that is not accepted.
+func (r row) find(t *testing.T, l *testedLock, accepted ...string) runner.Setup {
 	t.Helper()
 	for _, part := range r.searchOrder(t, l) {
-		if found, ok := r.findIn(t, l, part); ok {
+		if found, ok := r.findIn(t, l, part, accepted); ok {
 			return found
 		}
 	}
@@ -103,10 +123,10 @@ func (r row) searchOrder(t *testing.T, l *testedLock) (parts [][]*scenarios.Scen
 }
 
 // findIn passes over other defects by accepting them, as a user would.
-func (r row) findIn(t *testing.T, l *testedLock, part []*scenarios.Scenario) (runner.Setup, bool) {
+func (r row) findIn(t *testing.T, l *testedLock, part []*scenarios.Scenario, known []string) (runner.Setup, bool) {
 	t.Helper()
 	wanted := cmp.Or(r.defect, string(r.warning))
-	until, others := runner.Wanted{Property: r.violates}, []string(nil)
+	until, others := runner.Wanted{Property: r.violates}, slices.Clone(known)
 	if wanted != "" {
 		until = runner.Wanted{} // a campaign that searches for one property names nothing
 		others = slices.DeleteFunc(slices.Clone(cause.Names()), func(name string) bool { return name == wanted })
