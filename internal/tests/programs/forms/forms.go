@@ -62,7 +62,10 @@ var Forms = []Form{
 	{Name: "observed", New: newObserved, Lock: picklock.Lock{Renews: true}, Safeguards: []string{
 		versions, compareAndSwap, margin,
 	}},
-	{Name: "watchdog", New: newWatchdog, Lock: picklock.Lock{Renews: true}},
+	{Name: "watchdog", New: newWatchdog, Lock: picklock.Lock{Renews: true, Known: []picklock.Defect{{
+		Name: "overlap/outlived/no-deadline", Seeds: 50, Signatures: "unattributed", Needs: "a fault",
+		Reason: "this design tells its holder nothing",
+	}}}},
 	{Name: "renewing", New: newRenewing, Lock: picklock.Lock{Renews: true}, Safeguards: []string{
 		renewal, stopOnUnlock, ownerOnRenewal, refusedRenewal, failedRenewal, startBeforeRequest,
 	}},
