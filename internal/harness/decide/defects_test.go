@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/explain/accepted"
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/dev/long"
@@ -26,10 +27,18 @@ var renewing = campaign.Description{
 	Name: "redis/setnx-px", Backend: "redis", Lease: time.Second, Guarantees: impl.Guarantees{Renewed: true},
 }
 
-// suiteRows are the default rows of a strict lock. Its first two rows each show the defects in so many seeds.
+// suiteRows are the default rows of a strict lock. Its first two rows, which entries count, each show the defects in
+// so many seeds.
 func suiteRows(shown map[string]int) (rows []*campaign.Row) {
-	suite := renewing.Suite()
-	for i, s := range append(suite[1:], suite[0]) { // the defects of steps, which is the first, are not counted
+	var counted, others []*scenarios.Scenario
+	for _, s := range renewing.Suite() {
+		if accepted.Counts(s.Name) {
+			counted = append(counted, s)
+		} else {
+			others = append(others, s)
+		}
+	}
+	for i, s := range append(counted, others...) {
 		row := &campaign.Row{
 			Scenario: s, Implementation: renewing.Name, Seeds: s.DefaultSeeds(scenarios.Expectation{}), Strategy: "uniform",
 			StrictWarnings: scenarios.Warnings(),
