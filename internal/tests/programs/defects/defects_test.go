@@ -22,13 +22,6 @@ func TestLocks(t *testing.T) {
 		}
 	}
 	for _, s := range Subjects {
-		lock := s.With(on...)
-		if s.Name == "queue" {
-			lock.Known = []picklock.Defect{{
-				Name: "overlap/outlived/no-deadline", Seeds: 9, Signatures: "unattributed", Needs: "a fault",
-				Reason: "the plain recipe does not tell its holder that the session has ended",
-			}}
-		}
-		t.Run(s.Name, func(t *testing.T) { picklock.Test(t, lock) })
+		t.Run(s.Name, func(t *testing.T) { picklock.Test(t, s.With(on...)) })
 	}
 }

@@ -26,7 +26,11 @@ type queue struct {
 }
 
 func newQueue(on ...string) picklock.Lock {
-	return picklock.Lock{ZooKeeper: true, New: func(m *picklock.Machine) (picklock.Mutex, error) {
+	known := []picklock.Defect{{
+		Name: "overlap/outlived/no-deadline", Seeds: 9, Signatures: "unattributed", Needs: "a fault",
+		Reason: "the plain recipe does not tell its holder that the session has ended",
+	}}
+	return picklock.Lock{ZooKeeper: true, Known: known, New: func(m *picklock.Machine) (picklock.Mutex, error) {
 		l := &queue{bugs: on, conn: m.ZooKeeper(), running: running(m), dir: m.Key()}
 		return picklock.Mutex{Lock: l.lock, Unlock: l.unlock}, nil
 	}}
