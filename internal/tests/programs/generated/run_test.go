@@ -112,7 +112,7 @@ func (b *bench) result(t *testing.T, p point.Point, in scope) Result {
 	if _, known := b.results[key]; !known {
 		s := b.start(t, p)
 		defer s.close()
-		r, err := s.test(t, in)
+		r, err := s.test(t, in, baselineOf(p, s.lock.Name))
 		if err != nil {
 			t.Fatalf("%s: %v", p, err)
 		}
@@ -121,11 +121,22 @@ func (b *bench) result(t *testing.T, p point.Point, in scope) Result {
 	return b.results[key]
 }
 
+// baselineOf accepts the defect of a program's idiom. The entry is for no particular seeds, so it has no count.
+func baselineOf(p point.Point, name string) *campaign.Baseline {
+	if !p.Overstays() {
+		return nil
+	}
+	return &campaign.Baseline{Defects: []campaign.KnownDefect{{
+		KnownDefect:    impl.KnownDefect{Name: "overlap/outlived/no-deadline", Reason: "nothing stops its holder"},
+		Implementation: name, In: "any seeds",
+	}}}
+}
+
 // test does what picklock.Test does, without shrinking.
-func (s subject) test(t *testing.T, in scope) (Result, error) {
+func (s subject) test(t *testing.T, in scope, baseline *campaign.Baseline) (Result, error) {
 	c := campaign.Campaign{
 		Implementations: []string{s.lock.Name}, Locks: s.locks, Workers: s.workers,
-		NameDefects: true, TakeTurns: true, Oversleep: true, Brief: true,
+		NameDefects: true, TakeTurns: true, Oversleep: true, Brief: true, Baseline: baseline,
 		Scenarios: slices.DeleteFunc(s.lock.Suite(), func(s *scenarios.Scenario) bool {
 			return in.scenario != "" && s.Name != in.scenario
 		}),
@@ -169,6 +180,9 @@ func (s subject) test(t *testing.T, in scope) (Result, error) {
 
 func resultOf(decided decide.Result) (r Result, err error) {
 	for _, d := range decided.Defects {
+		if d.Status == decide.Accepted {
+			continue
+		}
 		if d.Crash != "" {
 			return r, fmt.Errorf("the program crashed in seed %d of %s: %s", d.Seed, d.Row.Scenario.Name, d.Crash)
 		}

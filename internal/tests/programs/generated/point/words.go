@@ -152,6 +152,13 @@ func (p Point) Waits() bool {
 // Renews reports whether a call or a library prolongs its lease.
 func (p Point) Renews() bool { return p.Has("watchdog", "stops", "extends") }
 
+// Overstays reports whether the program goes on after a fault has let its lease run out, since nothing stops its
+// holder. That is a defect of the idiom, which the twin has too.
+func (p Point) Overstays() bool {
+	isSilent := !p.Has("stops") && (p.Has("watchdog") || p.OnZooKeeper())
+	return isSilent && (p.IsLibrary() || p.Has("longwork"))
+}
+
 // StatesDeadline reports whether a library tells its holder when the hold ends.
 func (p Point) StatesDeadline() bool { return p.Has("stops") || p.OnRedis() && !p.Has("watchdog") }
 
