@@ -6,7 +6,7 @@ import "slices"
 const longWait = 32
 
 // WithoutLongWaits returns the history with each long acquire called at its return, or left out if it has none, where
-// that changes no result.
+// that changes no result. If there is none, it returns h itself.
 //
 // An acquire that takes effect early only keeps others out. That explains nothing, unless somebody is refused during
 // the call, or its client's hold can end during it. A queue of 1,000 waiters thus has one pending acquire at a time.
@@ -21,7 +21,7 @@ func (h *History) withoutWaitsBeyond(otherCalls int) *History {
 		isAlone           bool
 	}
 	called, calls := make([]atCall, len(h.Steps)), 0
-	shortened := &History{Lock: h.Lock, Steps: slices.Clone(h.Steps)}
+	var waited, unfinished []int
 	isIdleWait := func(step int) bool {
 		x, before := &h.Steps[step], called[step]
 		return x.Action == Acquire && x.Hold == 0 && before.isAlone && calls-before.calls > otherCalls &&
@@ -48,18 +48,34 @@ func (h *History) withoutWaitsBeyond(otherCalls int) *History {
 		default:
 			open[concerned]--
 			if !x.Lenient && isIdleWait(int(now.step)) {
-				shortened.Steps[now.step].Call = x.Return
+				waited = append(waited, int(now.step))
 			}
 		}
 	}
-	kept := shortened.Steps[:0]
-	for i, x := range shortened.Steps {
-		if !x.optional() || !isIdleWait(i) {
+	for i := range h.Steps {
+		if h.Steps[i].optional() && isIdleWait(i) {
+			unfinished = append(unfinished, i)
+		}
+	}
+	return h.withoutWaits(waited, unfinished)
+}
+
+// withoutWaits calls some steps at their return, and leaves out others, whose numbers ascend.
+func (h *History) withoutWaits(waited, unfinished []int) *History {
+	if len(waited)+len(unfinished) == 0 {
+		return h // most histories have none, and a copy of the steps is large
+	}
+	steps := slices.Clone(h.Steps)
+	for _, i := range waited {
+		steps[i].Call = steps[i].Return
+	}
+	kept := steps[:0]
+	for i, x := range steps {
+		if _, isLeftOut := slices.BinarySearch(unfinished, i); !isLeftOut {
 			kept = append(kept, x)
 		}
 	}
-	shortened.Steps = kept
-	return shortened
+	return &History{Lock: h.Lock, Steps: kept}
 }
 
 // Original finds a step that has returned among those of the history before WithoutLongWaits.

@@ -82,7 +82,7 @@ func (h *History) withoutLongWaits() *History {
 		return h
 	}
 	steps := (&linearizability.History{Steps: h.Steps}).WithoutLongWaits().Steps
-	slices.SortStableFunc(steps, func(x, y linearizability.Step) int { return x.Call - y.Call })
+	steps = slices.SortedStableFunc(slices.Values(steps), func(x, y linearizability.Step) int { return x.Call - y.Call })
 	return &History{h.Model, steps, h.Detail}
 }
 
