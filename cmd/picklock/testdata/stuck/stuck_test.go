@@ -16,8 +16,8 @@ import (
 
 var acl = zk.WorldACL(zk.PermAll)
 
-func check(t *testing.T, build func(*picklock.Machine) picklock.Mutex) {
-	lock := picklock.Lock{ZooKeeper: true, Lease: 4 * time.Second}
+func check(t *testing.T, build func(*picklock.Machine) picklock.Mutex, known ...picklock.Defect) {
+	lock := picklock.Lock{ZooKeeper: true, Lease: 4 * time.Second, Known: known}
 	lock.New = func(m *picklock.Machine) (picklock.Mutex, error) { return build(m), nil }
 	picklock.Test(t, lock)
 }
@@ -88,7 +88,7 @@ func TestPassing(t *testing.T) {
 		}
 		mutex.Unlock = func(context.Context) error { end(); return nil }
 		return mutex
-	})
+	}, picklock.Defect{Name: "overlap/outlived/no-deadline", Seeds: 10, Reason: "it does not tell its holder of a loss"})
 }
 
 // enqueue returns when its new node is the first of a directory.
