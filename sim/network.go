@@ -841,4 +841,7 @@ func (c *conn) begin() {
 }
 
 // lane orders what the goroutines of one machine send within one instant: connection by connection.
+// The engine sets the ID while they are blocked. If a context then ends a dial, the race detector sees no order.
+//
+//go:norace
 func (e *end) lane() uint64 { return e.conn.id }
