@@ -60,6 +60,8 @@ type rig struct {
 	lookup    func(context.Context, string) ([]string, error)
 	log       logged
 	server    atomic.Pointer[listener]
+
+	skipsIdleSyncs bool
 }
 
 // startServer starts an empty server, which gets all new connections.
@@ -101,19 +103,22 @@ func (r *rig) connect(addresses ...string) process {
 	env, l := locker.Production(), &link{rig: r}
 	env.Clock = cmp.Or(r.clock, env.Clock)
 	runtime := locker.NewRuntime(env, locker.Options{Logger: slog.New(&r.log)})
-	b, err := Connect(runtime, testConfig(env.Random, r.timeout),
+	b, err := dialBackend(runtime, testConfig(env.Random, r.timeout),
 		Ensemble{Servers: append(addresses, "a:1"), Dial: l.dial, Lookup: r.lookup})
 	r.must(err)
+	counts := &countingClient{Client: b.Client}
+	if r.skipsIdleSyncs {
+		counts.Client = noIdleSyncs{b.Client}
+	}
+	b.Client = counts // before the goroutines that read it
+	b.start()
 	synctest.Wait()
-	p := process{locker.New("zklock", runtime, b), l, b, &countingClient{Client: b.Client}}
+	p := process{locker.New("zklock", runtime, b), l, b, counts}
 	library := b.transport.library
 	r.t.Cleanup(func() {
 		_ = p.Close()
 		library.Close()
 	})
-	b.mutex.Lock()
-	b.Client = p.counts
-	b.mutex.Unlock()
 	r.mutate(b)
 	return p
 }

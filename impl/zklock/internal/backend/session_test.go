@@ -51,8 +51,8 @@ func TestIdleSessionGrantsAtOnce(t *testing.T) {
 // A follower that is cut off from the leader answers pings, but no sync. Here no delay shows that.
 func TestPingsProveNothing(t *testing.T) {
 	safeguard(t, func(r *rig) error {
+		r.skipsIdleSyncs = true
 		p := r.connect()
-		p.counts.Client = noIdleSyncs{p.counts.Client}
 		time.Sleep(r.timeout * 9 / 10)
 		return wantWaitForPing(r, p)
 	}, (*Backend).trustOneWrite)
@@ -61,8 +61,8 @@ func TestPingsProveNothing(t *testing.T) {
 // The leader renews a session in the handshake, so a call after a reconnect does not wait for its ping.
 func TestHandshakeProvesTheSession(t *testing.T) {
 	safeguard(t, func(r *rig) error {
+		r.skipsIdleSyncs = true
 		p := r.connect()
-		p.counts.Client = noIdleSyncs{p.counts.Client}
 		time.Sleep(2 * r.timeout)
 		p.set(closed)
 		p.set(none)
