@@ -53,17 +53,18 @@ func TestSuiteFinds(t *testing.T) {
 	})
 }
 
-// findBeyondTwin returns a seed that the twin passes. If the twin has a defect in the seed that was found, the search
-// accepts that one, as a user would, and begins again.
+// findBeyondTwin returns a seed that the twin passes. Some designs never stop their holder, or never renew. If the twin
+// shows that in the seed that was found, the search accepts it, as a user would, and begins again.
 func (r row) findBeyondTwin(t *testing.T, l *testedLock, w *worker, found runner.Setup) runner.Setup {
 	t.Helper()
+	ofDesign := []string{noDeadline, "overlap/outlived/not-renewed"}
 	var accepted []string
 	for {
 		twin, err := play(w.lock(t, r, ""), found, sim.Full)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if twin.defect == "" || slices.Contains(accepted, twin.defect) {
+		if !slices.Contains(ofDesign, twin.defect) || slices.Contains(accepted, twin.defect) {
 			break
 		}
 		accepted = append(accepted, twin.defect)

@@ -171,6 +171,17 @@ func mutantValue[T any](id string, changed, original T) T {
 // A session is older than its holds, so they do not last a lease from their acquire unless it is renewed.
 var needed = map[string]string{"session": "Renews"}
 
+// onlySignals are the locks that renew and have no Until.
+var onlySignals = map[string]bool{"alarm": true, "zk-nested": true, "defects-renewing": true}
+
+// tellsNothing reports whether a variant's hold can outlast a lease, while its holder has neither Until nor Lost.
+func tellsNothing(name string, v less.Variant) bool {
+	if v.Without == less.Everything {
+		return v.Lock.Renews || v.Lock.ZooKeeper
+	}
+	return v.Without == "Lost" && onlySignals[name]
+}
+
 func TestMutant(t *testing.T) {
 	test := func(name string, lock picklock.Lock) {
 		if lock.Lease == 0 {
@@ -184,6 +195,9 @@ func TestMutant(t *testing.T) {
 			return
 		}
 		for _, v := range less.Variants(lock, needed[name]) {
+			if tellsNothing(name, v) && v.Lock.Known == nil {
+				v.Lock.Known = []picklock.Defect{{Name: "overlap/outlived/no-deadline", Needs: "a fault", Reason: "it is true"}}
+			}
 			t.Run(name+"-without-"+v.Without, func(t *testing.T) { picklock.Test(t, v.Lock) })
 		}
 	}

@@ -1,11 +1,10 @@
 // Package less takes optional methods and guarantees away from a lock. A correct lock must pass without them too,
-// except that a holder without a loss signal may outlive its lease.
+// unless its holder can then outlive a lease without being told.
 package less
 
 import (
 	"cmp"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/picklock-dev/picklock"
@@ -29,11 +28,7 @@ type part struct {
 	name       string
 	guarantees func(*picklock.Lock) bool
 	methods    func(*picklock.Mutex) bool
-	// causes is a defect that a correct lock may really have without the part.
-	causes string
 }
-
-const noDeadline = "overlap/outlived/no-deadline"
 
 // parts leaves out what a lock cannot work without: its servers, its Recovery, and Replicated on Redis, where it waits
 // for a replica.
@@ -43,7 +38,7 @@ var parts = []part{
 		return had
 	}},
 	until,
-	{name: "Lost", causes: noDeadline, methods: func(m *picklock.Mutex) (had bool) {
+	{name: "Lost", methods: func(m *picklock.Mutex) (had bool) {
 		had, m.Lost, m.RLost = m.Lost != nil, nil, nil
 		return had
 	}},
@@ -119,10 +114,6 @@ func without(original picklock.Lock, unchanged error, parts ...part) picklock.Lo
 	for _, p := range parts {
 		if p.guarantees != nil {
 			p.guarantees(&lock)
-		}
-		isListed := slices.ContainsFunc(lock.Known, func(d picklock.Defect) bool { return d.Name == p.causes })
-		if p.causes != "" && !isListed {
-			lock.Known = append(slices.Clone(lock.Known), picklock.Defect{Name: p.causes, Reason: "it has no " + p.name})
 		}
 	}
 	reduce := func(m picklock.Mutex) (_ picklock.Mutex, changed bool) {
