@@ -29,6 +29,14 @@ const workerMode = "PICKLOCK_TEST_WORKER"
 // TestWorkerProcess is no test: it is what a worker process of the tests below runs.
 func TestWorkerProcess(t *testing.T) {
 	mode := os.Getenv(workerMode)
+	if file, once := strings.CutPrefix(mode, "be killed once "); once {
+		if os.Remove(file) == nil {
+			_, _ = bufio.NewReader(os.Stdin).ReadString('\n')
+			self, _ := os.FindProcess(os.Getpid())
+			_ = self.Kill()
+		}
+		mode = "serve"
+	}
 	if file, once := strings.CutPrefix(mode, "die once "); once {
 		if os.Remove(file) == nil {
 			dieAtSeed(3)
@@ -408,6 +416,22 @@ func TestWorkerDies(t *testing.T) {
 	row := runCampaign(t, c)[0]
 	if row.Ran != 1000 || row.Failures.Seeds != 1 || row.Failures.First[0].Seed != 400 || row.Properties[0].Holds != 999 {
 		t.Errorf("in a block: %d seeds, %+v, %+v", row.Ran, row.Failures, row.Properties[0])
+	}
+}
+
+func TestKilledWorkerCostsAComparisonNothing(t *testing.T) {
+	mark := filepath.Join(t.TempDir(), "alive")
+	if err := os.WriteFile(mark, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	workers := testWorkers(1, "be killed once "+mark)
+	c := &Comparison{
+		Entrants: []Entrant{{Scenario: testCampaign(t, workers, calm).Scenarios[0], Implementation: "redis/setnx-px"}},
+		Seeds:    scenarios.SeedsUpTo(2), Workers: workers,
+	}
+	all, err := c.Run(t.Context())
+	if _, alive := os.Stat(mark); err != nil || alive == nil || all[0].Failed.Runs > 0 {
+		t.Errorf("got %+v and %v; the mark gives %v", all, err, alive)
 	}
 }
 

@@ -72,7 +72,7 @@ func (p *workerProcess) block(ctx context.Context, t task) (answer, error) {
 
 // single has the process perform one operation. Its death is the error of that operation.
 func (p *workerProcess) single(ctx context.Context, t task) answer {
-	a, err := p.perform(ctx, t)
+	a, err := p.performDespiteKill(ctx, t)
 	if err != nil {
 		a.Place, a.Reply = t.Place, &reply{died: err}
 	}
@@ -86,24 +86,21 @@ func (a *answer) append(rest answer) {
 }
 
 // untilCrash has the process run a block up to the first seed in which the lock costs it. A seed of which it dies for
-// another reason has failed, and costs no other seed its result: it is found by halving the block. It must die of it
-// twice, since somebody may have killed the process.
+// another reason has failed, and costs no other seed its result: it is found by halving the block.
 func (p *workerProcess) untilCrash(ctx context.Context, t task) (a answer, err error) {
-	n, tries := t.Seeds.Len(), 1
+	n, perform := t.Seeds.Len(), p.perform
 	if n == 1 {
-		tries = 2
+		perform = p.performDespiteKill
 	}
-	for range tries {
-		a, err = p.perform(ctx, t)
-		if died, is := errors.AsType[*death](err); is && ctx.Err() == nil { // a data race may not show a second time
-			return p.upTo(ctx, t, died)
-		}
-		if err == nil && a.Catch == nil && !a.Halt && a.Ran != n {
-			err = fmt.Errorf("a worker process ran %d of %d seeds", a.Ran, n)
-		}
-		if err == nil || errors.Is(err, errNoWorker) || ctx.Err() != nil {
-			return a, err
-		}
+	a, err = perform(ctx, t)
+	if died, is := errors.AsType[*death](err); is && ctx.Err() == nil {
+		return p.upTo(ctx, t, died)
+	}
+	if err == nil && a.Catch == nil && !a.Halt && a.Ran != n {
+		err = fmt.Errorf("a worker process ran %d of %d seeds", a.Ran, n)
+	}
+	if err == nil || errors.Is(err, errNoWorker) || ctx.Err() != nil {
+		return a, err
 	}
 	if n == 1 {
 		return answer{block: block{t.Row, t.Place, failed(t.Seeds.At(0), err.Error())}}, nil
@@ -129,6 +126,17 @@ func (p *workerProcess) upTo(ctx context.Context, t task, died *death) (a answer
 	a.addCrash(t, t.Seeds.At(before), died.Crash)
 	a.Halt = true
 	return a, nil
+}
+
+// performDespiteKill repeats a task whose process has died, since somebody may have killed that. A crash of the user's
+// code counts at once: a data race may not show a second time.
+func (p *workerProcess) performDespiteKill(ctx context.Context, t task) (answer, error) {
+	a, err := p.perform(ctx, t)
+	_, hasCrashed := errors.AsType[*death](err)
+	if err == nil || hasCrashed || errors.Is(err, errNoWorker) {
+		return a, err
+	}
+	return p.perform(ctx, t)
 }
 
 // perform has the process perform a task. Any other error than errNoWorker says why it died.
