@@ -23,16 +23,32 @@ var resultKind = outdir.Kind{
 	Recognize: outdir.ByMainFile(index.ResultFile, `-result/1"`),
 }
 
-// outFolder is the output directory of a campaign. Without --out, the index can take another name by itself.
+// outFolder claims the output directory of a campaign. Without --out, the index can take another name by itself. Each
+// shard has a directory of its own in it, so shards can run side by side.
 func (r *reporter) outFolder(cmd *cobra.Command) (string, error) {
-	return cli.ResultFolder(cmd, cli.OutputFolder, func(out string) error {
-		dir := r.shard.Folder(out)
-		err := cmp.Or(campaign.CheckJournal(dir), resultKind.Check(dir))
-		if err != nil || !cmd.Flags().Changed("out") {
-			return err
+	out, err := cli.FreeFolder(cmd, cli.OutputFolder, func(out string) error {
+		err := r.claim(cmd, out)
+		if out == cli.OutputFolder {
+			r.conflict, _ = errors.AsType[*outdir.ConflictError](err)
 		}
-		return index.Check(out)
+		return err
 	})
+	if err == nil && r.resume { // a campaign that is still running must not start again in another directory
+		err = cli.Claim(cmd, r.shard.Folder(out), resultKind.Name)
+	}
+	return out, err
+}
+
+func (r *reporter) claim(cmd *cobra.Command, out string) error {
+	dir := r.shard.Folder(out)
+	err := cmp.Or(campaign.CheckJournal(dir), resultKind.Check(dir))
+	if err == nil && cmd.Flags().Changed("out") {
+		err = index.Check(out)
+	}
+	if err != nil || r.resume {
+		return err
+	}
+	return cli.Claim(cmd, dir, resultKind.Name)
 }
 
 func readResult(dir string) (*ci.Campaign, error) {

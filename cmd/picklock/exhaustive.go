@@ -18,7 +18,6 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/table"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
-	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/exhaustive"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -157,5 +156,5 @@ func (h *huntCommand) reportSearch(cmd *cobra.Command, x *exhaustive.Search, r *
 		return cli.Internal(err)
 	}
 	place := filepath.Join(x.Scenario.Name, cli.FileName(x.Implementation), "schedule")
-	return h.explain(cmd, reports.FreePlace(h.runs, place), found)
+	return h.explain(cmd, place, found)
 }

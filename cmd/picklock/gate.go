@@ -85,7 +85,7 @@ func (r *reporter) keepResult(result *ci.Campaign, indexed bool) error {
 		err = index.Write(r.out)
 	}
 	if err != nil {
-		return cli.Internal(cli.Cause(err))
+		return cli.Internal(disk.Plain(err))
 	}
 	return nil
 }

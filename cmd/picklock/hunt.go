@@ -16,6 +16,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
+	"github.com/picklock-dev/picklock/internal/base/outdir"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
@@ -215,7 +216,7 @@ func (h *huntCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Cam
 	if cmd.Flags().Changed("out") && cli.HoldsRuns(folder) {
 		err = index.Check(folder)
 	} else if cmd.Flags().Changed("out") {
-		h.runs, h.folder, err = cli.OutputFolder, folder, reports.Replaceable(folder)
+		h.runs, h.folder, err = cli.OutputFolder, folder, cli.ClaimRun(cmd)(folder)
 	}
 	if err != nil {
 		return nil, cli.Usage("--out: %w", err)
@@ -295,7 +296,7 @@ func writeNotFound(out io.Writer, c *campaign.Campaign, rows []*campaign.Row, ra
 // report runs the seed that was found again and explains it.
 func (h *huntCommand) report(cmd *cobra.Command, c *campaign.Campaign, row *campaign.Row) error {
 	out, catch := cmd.OutOrStdout(), row.Catch
-	place := cli.SeedFolder(h.runs, row.Scenario, row.Implementation, catch.Seed)
+	place := cli.SeedPlace(row.Scenario.Name, row.Implementation, catch.Seed)
 	found, err := artifact.Reproduce(row, c.Until...)
 	if err != nil && !errors.Is(err, artifact.ErrNotReproduced) {
 		return cli.Internal(fmt.Errorf("seed %d failed, but %w", catch.Seed, err))
@@ -304,7 +305,7 @@ func (h *huntCommand) report(cmd *cobra.Command, c *campaign.Campaign, row *camp
 		fmt.Fprintf(out, "seed %d failed, and ran differently when it was run again\n", catch.Seed)
 	}
 	if err != nil || found.Nondeterministic && h.flags.In.Pkg == nil { // a user's violation counts even so
-		showDivergence(out, found.Setup, filepath.Join(h.runs, place))
+		showDivergence(out, found.Setup, filepath.Join(h.runs, reports.FreePlace(h.runs, place)))
 		return cli.Exit(cli.ExitNotDeterministic)
 	}
 	fmt.Fprintf(out, "found in seed %d, after %s\n", catch.Seed, quantity.Plural(row.Ran, "seed"))
@@ -317,6 +318,9 @@ func (h *huntCommand) report(cmd *cobra.Command, c *campaign.Campaign, row *camp
 // explain writes the folder of the run that was found, shrinks it and tells the story. Without --out the folder has its
 // place among all runs.
 func (h *huntCommand) explain(cmd *cobra.Command, place string, found artifact.Finding) error {
+	if h.folder == "" {
+		place = outdir.Free(place, func(place string) error { return cli.ClaimRun(cmd)(filepath.Join(h.runs, place)) })
+	}
 	folder := cmp.Or(h.folder, filepath.Join(h.runs, place))
 	run := found.Run()
 	indexed := h.runs

@@ -31,10 +31,16 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
+// impatientVariable makes the command end as soon as nobody reads its progress.
+const impatientVariable = "PICKLOCK_TEST_IMPATIENT"
+
 // TestMain lets this test binary be the command as well, for the scripts and for the workers that the command starts.
 func TestMain(m *testing.M) {
 	if slices.Equal(os.Args[1:], []string{"worker"}) { // of a test that ran the command in its own process
 		os.Exit(command())
+	}
+	if os.Getenv(impatientVariable) != "" {
+		longestUnseen = 0
 	}
 	testscript.Main(m, map[string]func(){"picklock": main})
 }

@@ -19,7 +19,6 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/textfile"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
-	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/search"
@@ -84,13 +83,10 @@ func (r *replayCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	out, name := cmd.OutOrStdout(), args[0]
 	if r.out != "" && !r.shrink {
-		if sameFolder(r.out, name) || sameFolder(r.out, filepath.Dir(name)) {
-			return cli.Usage("--out: %s contains the run to replay; choose another directory", r.out)
-		}
 		if cli.HoldsRuns(r.out) {
 			return cli.Usage("--out: %s holds other results, and replay writes one run; name a new directory, such as %s", r.out,
 				filepath.Join(r.out, "replayed"))
-		} else if err := reports.Replaceable(r.out); err != nil {
+		} else if err := cli.ClaimRun(cmd)(r.out); err != nil {
 			return cli.Usage("--out: %w", err)
 		}
 	}
@@ -262,7 +258,7 @@ func (r *replayCommand) replayScript(out io.Writer, name string) error {
 		cli.WriteLine(out, "\n", "the run is as "+name+" says")
 	case r.rewrite:
 		script.Expected = events
-		if err := disk.ReplaceText(name, script.String()); err != nil {
+		if err := disk.UpdateText(name, script.String()); err != nil {
 			return cli.Internal(err)
 		}
 		cli.WriteLine(out, "\n", "updated "+name)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -13,6 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/base/outdir"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -35,7 +37,9 @@ type reporter struct {
 	strict       []scenarios.Warning
 	verbose      bool
 	keeping      string
-	out          string // output directory
+	resume       bool
+	out          string                // output directory
+	conflict     *outdir.ConflictError // why that is not the usual one
 	shrinkBudget time.Duration
 	failOn       severity.Level
 }
@@ -63,8 +67,8 @@ func (r *reporter) read(cmd *cobra.Command) (err error) {
 	if err != nil {
 		return err
 	}
-	if r.out != cli.OutputFolder && !cmd.Flags().Changed("out") {
-		cli.WriteLine(cmd.ErrOrStderr(), "note: ", "a file is in the way in "+cli.OutputFolder+", so this goes to "+r.out)
+	if r.conflict != nil {
+		cli.WriteLine(cmd.ErrOrStderr(), "note: ", r.conflict.File+" "+r.conflict.Why+", so this goes to "+r.out)
 	}
 	if err := r.readFormats(); err != nil {
 		return err
@@ -84,7 +88,7 @@ func (r *reporter) read(cmd *cobra.Command) (err error) {
 		return cli.Usage(`--write-baseline needs all shards: give it to "picklock merge"`)
 	}
 	if r.newBaseline != "" {
-		if err := disk.CheckFolder(filepath.Dir(r.newBaseline)); err != nil {
+		if err := r.checkNewBaseline(); err != nil {
 			return cli.Usage("--write-baseline: %w", err)
 		}
 		if _, err := os.Stat(r.newBaseline); err == nil && r.baselineFile == "" {
@@ -95,6 +99,16 @@ func (r *reporter) read(cmd *cobra.Command) (err error) {
 		r.baseline, err = campaign.ReadBaselineFor(r.in.Locks, r.baselineFile)
 	}
 	return err
+}
+
+// checkNewBaseline lets --write-baseline replace the baseline that was read, and no other input.
+func (r *reporter) checkNewBaseline() error {
+	earlier, _ := os.Stat(cmp.Or(r.baselineFile, r.newBaseline))
+	next, _ := os.Stat(r.newBaseline)
+	if disk.IsInput(r.newBaseline) && !os.SameFile(earlier, next) {
+		return disk.InputError(r.newBaseline)
+	}
+	return disk.CheckFolder(filepath.Dir(r.newBaseline))
 }
 
 // failOnVariable is the default of --fail-on, as it is of the option in a test.

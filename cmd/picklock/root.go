@@ -36,11 +36,13 @@ func execute(ctx context.Context, args []string, std streams) (code int) {
 			code = cli.ExitInternal
 		}
 	}()
+	ctx, release := cli.WithHoldings(ctx)
+	defer release()
 	root := newRoot(std)
 	root.SetArgs(args)
 	ran, err := root.ExecuteContextC(ctx)
 	message, code := cli.Outcome(err)
-	if mistake := (cli.UsageError{}); errors.As(err, &mistake) {
+	if mistake := (cli.UsageError{}); errors.As(err, &mistake) && code == cli.ExitUsage {
 		message += fmt.Sprintf(" (see %q)", ran.CommandPath()+" --help")
 	}
 	if message != "" {
@@ -58,6 +60,8 @@ func newRoot(std streams) *cobra.Command {
 		Args:          cobra.ArbitraryArgs,
 		SilenceErrors: true,
 		SilenceUsage:  true,
+
+		PersistentPreRun: cli.ProtectInputs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				cmd.SetOut(std.err)

@@ -30,8 +30,7 @@ type runCommand struct {
 	twice        bool
 	strategy     string
 	pinned       string // folder of replay files
-	resume       bool
-	next         bool // take seeds that no such run had before
+	next         bool   // take seeds that no such run had before
 	mostFailures int
 }
 

@@ -16,7 +16,6 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
-	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios/search"
 )
 
@@ -58,12 +57,9 @@ func (r *replayCommand) shrinkReplay(cmd *cobra.Command, name string) error {
 		folder = filepath.Dir(name)
 	}
 	folder = cli.BehindLatest(folder)
-	out, err := cli.ResultFolder(cmd, filepath.Join(folder, cli.ShrunkFolder), reports.Replaceable)
+	out, err := cli.FreeFolder(cmd, filepath.Join(folder, cli.ShrunkFolder), cli.ClaimRun(cmd))
 	if err != nil {
 		return err
-	}
-	if sameFolder(out, folder) {
-		return cli.Usage("--out: %s contains the run to shrink; choose another directory", out)
 	}
 	played, err := file.Play(new(testing.T), setup)
 	if err != nil {
@@ -78,16 +74,6 @@ func (r *replayCommand) shrinkReplay(cmd *cobra.Command, name string) error {
 		indexed = cli.IndexedIn(folder)
 	}
 	return r.shrinking.shrink(cmd, shrink, name, out, indexed)
-}
-
-// sameFolder reports whether two names mean one folder that is there.
-func sameFolder(a, b string) bool {
-	first, err := os.Stat(a)
-	if err != nil {
-		return false
-	}
-	second, err := os.Stat(b)
-	return err == nil && os.SameFile(first, second)
 }
 
 // shrink shrinks the run that has this name, within the budget, writes the folder of what is left and explains it.

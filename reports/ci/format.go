@@ -1,6 +1,7 @@
 package ci
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -76,7 +77,7 @@ func (f Format) check(hasFile bool, others []Format) error {
 	if info, err := os.Stat(f.file); err == nil && info.IsDir() {
 		return fmt.Errorf("%s is a directory", f.file)
 	}
-	return disk.CheckFolder(filepath.Dir(f.file))
+	return cmp.Or(disk.CheckNotInput(f.file), disk.CheckFolder(filepath.Dir(f.file)))
 }
 
 // Write writes the result in all formats. What goes to standard output ends with the text, whose last line others read;

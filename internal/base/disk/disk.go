@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 )
 
 // File is a file to be written into a folder.
@@ -33,8 +34,18 @@ func WriteFiles(dir string, files ...File) error {
 }
 
 // WriteFile writes one file. A disk that is full shows at the latest when it is closed.
-func WriteFile(path string, write func(io.Writer) error) (err error) {
-	f, err := os.Create(path)
+func WriteFile(path string, write func(io.Writer) error) error {
+	return writeFile(path, os.O_TRUNC, write)
+}
+
+// CreateFile is WriteFile for a file that must not exist yet.
+func CreateFile(path string, write func(io.Writer) error) error {
+	return writeFile(path, os.O_EXCL, write)
+}
+
+// writeFile leaves no empty or partial file.
+func writeFile(path string, flag int, write func(io.Writer) error) (err error) {
+	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|flag, 0o666)
 	if err != nil {
 		return Plain(err)
 	}
@@ -42,12 +53,28 @@ func WriteFile(path string, write func(io.Writer) error) (err error) {
 		if closed := f.Close(); err == nil {
 			err = Plain(closed)
 		}
+		if err != nil {
+			removeRegular(path)
+		}
 	}()
 	b := bufio.NewWriterSize(f, 1<<16)
 	if err := write(b); err != nil {
 		return Plain(err)
 	}
 	return Plain(b.Flush())
+}
+
+// removeRegular leaves links, devices and pipes.
+func removeRegular(path string) {
+	info, err := os.Lstat(path)
+	if err == nil && info.Mode().IsRegular() {
+		_ = os.Remove(path) // the caller reports the first error
+	}
+}
+
+// IsFull reports whether a write has failed for lack of space, or at a quota or a limit on the size of files.
+func IsFull(err error) bool {
+	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) || errors.Is(err, syscall.EFBIG)
 }
 
 // Plain keeps the reason of a failed operation on a file, with the path only: one line that a user can act on.
@@ -68,7 +95,18 @@ func Plain(err error) error {
 
 // ReplaceFile replaces a file that the user has named, as a whole or not at all. The file keeps its mode, and a link to
 // it stays a link. What is no regular file, such as a pipe, is written to as it is. Directories are created.
+// An input of the command is refused; see [Protect].
 func ReplaceFile(path string, write func(io.Writer) error) error {
+	if IsInput(path) {
+		return InputError(path)
+	}
+	return replaceFile(path, write)
+}
+
+// UpdateText is ReplaceText for a command whose purpose is to change its input.
+func UpdateText(path, text string) error { return replaceFile(path, Text(text)) }
+
+func replaceFile(path string, write func(io.Writer) error) error {
 	old, err := os.Stat(path)
 	_, noLink := os.Readlink(path)
 	switch {
@@ -85,7 +123,7 @@ func ReplaceFile(path string, write func(io.Writer) error) error {
 	// A private directory keeps others from reading the file before it has its mode.
 	private, err := os.MkdirTemp(filepath.Dir(path), ".picklock-file-")
 	if err != nil {
-		return Plain(err)
+		return under(path, err)
 	}
 	defer os.RemoveAll(private)
 	next := filepath.Join(private, filepath.Base(path))
@@ -95,6 +133,15 @@ func ReplaceFile(path string, write func(io.Writer) error) error {
 	}
 	if err == nil {
 		err = os.Rename(next, path)
+	}
+	return under(path, err)
+}
+
+// under reports a failure of the system under the name that the user knows, in place of a temporary one.
+func under(path string, err error) error {
+	errno, isSystems := errors.AsType[syscall.Errno](err)
+	if isSystems {
+		return fmt.Errorf("%s: %w", path, errno)
 	}
 	return Plain(err)
 }
@@ -130,7 +177,14 @@ func CheckFolder(dir string) error {
 	}
 	probe, err := os.MkdirTemp(existing, ".picklock-probe-")
 	if err != nil {
-		return fmt.Errorf("cannot write in %w", Plain(err))
+		return fmt.Errorf("cannot write in %w", under(directoryName(existing), err))
 	}
 	return os.Remove(probe)
+}
+
+func directoryName(dir string) string {
+	if dir == "." {
+		return "the current directory"
+	}
+	return dir
 }

@@ -28,6 +28,8 @@ type Kind struct {
 	// Shared are further files, which are written one at a time, as a figure is when it is drawn again. They can replace
 	// a file of any result and be replaced by one, and are never removed.
 	Shared []string
+	// Copies are those of Files that the command copies from its input, so that it loses nothing by replacing that.
+	Copies []string
 	// Volatile says that the files are no documents to edit, and that picklock changes them without a record: a journal
 	// grows, and an earlier release may write a campaign into the same directory. Recognize then decides for a file
 	// whose checksum differs.
@@ -51,6 +53,9 @@ type ConflictError struct {
 }
 
 func (e *ConflictError) Error() string {
+	if e.Why == inUse {
+		return fmt.Sprintf("%s %s: wait until that ends, or name another directory", e.File, e.Why)
+	}
 	return fmt.Sprintf("%s %s: name another directory or move it away", e.File, e.Why)
 }
 
@@ -104,7 +109,8 @@ func (k Kind) existing(dir string) ([]string, error) {
 	return existing, nil
 }
 
-// ownerOf names the result that a file belongs to. It is a conflict if picklock did not write the file as it is now.
+// ownerOf names the result that a file belongs to. It is a conflict if picklock did not write the file as it is now,
+// or if the command reads it. Only a volatile result, such as a journal, is both read and updated.
 func (k Kind) ownerOf(d *directory, name string) (string, error) {
 	info, err := os.Lstat(d.path(name))
 	if err != nil {
@@ -113,6 +119,9 @@ func (k Kind) ownerOf(d *directory, name string) (string, error) {
 	foreign := &ConflictError{d.path(name), "was not written by picklock"}
 	if !info.Mode().IsRegular() {
 		return "", foreign
+	}
+	if !k.Volatile && !slices.Contains(k.Copies, name) && disk.IsInput(d.path(name)) {
+		return "", &ConflictError{d.path(name), "is this command's input"}
 	}
 	entries := d.entriesOf(name)
 	if len(entries) == 0 && (k.Recognize == nil || !k.Recognize(name, d.has)) {

@@ -6,4 +6,4 @@ import "os"
 
 func lockDirectory(string) (unlock func()) { return func() {} }
 
-func tryLock(*os.File) bool { return false }
+func tryLock(*os.File) lockState { return undecided }

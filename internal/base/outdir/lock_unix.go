@@ -24,5 +24,14 @@ func lockDirectory(dir string) (unlock func()) {
 	}
 }
 
-// tryLock reports whether it got a lock, which lasts until the file is closed or the process ends.
-func tryLock(file *os.File) bool { return unix.Flock(int(file.Fd()), unix.LOCK_EX|unix.LOCK_NB) == nil }
+// tryLock takes a free lock, which lasts until the file is closed or the process ends.
+func tryLock(file *os.File) lockState {
+	err := unix.Flock(int(file.Fd()), unix.LOCK_EX|unix.LOCK_NB)
+	switch {
+	case err == nil:
+		return free
+	case errors.Is(err, unix.EWOULDBLOCK):
+		return held
+	}
+	return undecided
+}

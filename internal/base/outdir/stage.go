@@ -23,6 +23,7 @@ type Stage struct {
 	// Dir is the output directory. The first draft creates it.
 	Dir string
 
+	claims  string // the name of the result that it owns, if any; see Claim
 	hidden  string
 	owner   *os.File
 	created []string // directories, innermost first
@@ -57,7 +58,11 @@ func (s *Stage) open() error {
 	removeStages(s.Dir)
 	unlock := lockDirectory(s.Dir) // or another process could take the new stage for an abandoned one
 	defer unlock()
-	s.hidden, err = os.MkdirTemp(s.Dir, stagePrefix)
+	err = s.checkUnclaimed()
+	if err != nil {
+		return err
+	}
+	s.hidden, err = os.MkdirTemp(s.Dir, s.prefix())
 	if err != nil {
 		return err
 	}
@@ -88,16 +93,28 @@ func removeStages(dir string) {
 	files, _ := os.ReadDir(dir) // litter that stays does no harm
 	for _, file := range files {
 		hidden := filepath.Join(dir, file.Name())
-		if file.IsDir() && strings.HasPrefix(file.Name(), stagePrefix) && isAbandoned(hidden) {
+		if file.IsDir() && strings.HasPrefix(file.Name(), stagePrefix) && stateOf(hidden) == free {
 			_ = os.RemoveAll(hidden)
 		}
 	}
 }
 
-func isAbandoned(hidden string) bool {
+// lockState is what an attempt to lock a file has found.
+type lockState int
+
+const (
+	undecided lockState = iota // the file cannot be locked at all
+	free
+	held
+)
+
+// stateOf tells whether the process that made a stage lives.
+func stateOf(hidden string) lockState {
 	owner, err := os.OpenFile(filepath.Join(hidden, ownerFile), os.O_RDWR, 0)
-	if err != nil {
-		return errors.Is(err, fs.ErrNotExist)
+	if errors.Is(err, fs.ErrNotExist) {
+		return free
+	} else if err != nil {
+		return undecided
 	}
 	defer func() { _ = owner.Close() }()
 	return tryLock(owner)

@@ -53,5 +53,5 @@ func WriteFile(file, text string) error {
 		return fmt.Errorf("%s would exceed %d MiB: divide its locks among several tests or baselines", file,
 			textfile.MaxScenario>>20)
 	}
-	return disk.ReplaceText(file, text)
+	return disk.UpdateText(file, text)
 }

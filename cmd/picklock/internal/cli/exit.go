@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 
 	"github.com/picklock-dev/picklock/internal/base/usage"
@@ -65,7 +66,7 @@ type UsageError = usage.Error
 func Usage(format string, args ...any) error { return usage.Errorf(format, args...) }
 
 // Outcome turns what a command returned into the line to print and the exit code. Errors without a code of their own
-// are about the command line or a file.
+// are about the command line or a file, unless the disk is full.
 func Outcome(err error) (line string, code int) {
 	var e *ExitError
 	switch {
@@ -73,6 +74,8 @@ func Outcome(err error) (line string, code int) {
 		return "", ExitExpected
 	case errors.As(err, &e):
 		return e.Message, e.Code
+	case disk.IsFull(err):
+		return err.Error(), ExitInternal
 	default:
 		return err.Error(), ExitUsage
 	}

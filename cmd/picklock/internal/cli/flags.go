@@ -2,6 +2,7 @@ package cli
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
@@ -45,26 +46,42 @@ func OutFolder(cmd *cobra.Command, otherwise string) (string, error) {
 		}
 	}
 	if err := disk.CheckFolder(folder); err != nil {
-		return "", Usage("--out: %w", err)
+		return "", folderError(cmd, err)
 	}
 	return folder, nil
 }
 
-// ResultFolder is OutFolder for a result that check must allow. With --out, a file in the way is refused. Without it,
-// the result gets the next free name.
-func ResultFolder(cmd *cobra.Command, otherwise string, check func(dir string) error) (string, error) {
-	if !cmd.Flags().Changed("out") {
-		return OutFolder(cmd, outdir.Free(otherwise, check))
+// folderError names --out as the cause only if the user gave it.
+func folderError(cmd *cobra.Command, err error) error {
+	if cmd.Flags().Changed("out") {
+		return Usage("--out: %w", err)
 	}
-	folder, err := OutFolder(cmd, "")
+	if _, hasAdvice := errors.AsType[*outdir.ConflictError](err); hasAdvice {
+		return err
+	}
+	return fmt.Errorf("%w; name another directory with --out", err)
+}
+
+// FreeFolder is OutFolder for a result that check must allow. With --out, a conflict is refused. Without it, the
+// result gets the next free name.
+func FreeFolder(cmd *cobra.Command, otherwise string, check func(dir string) error) (string, error) {
+	if !cmd.Flags().Changed("out") {
+		otherwise = outdir.Free(otherwise, check)
+	}
+	folder, err := OutFolder(cmd, otherwise)
 	if err != nil {
 		return "", err
 	}
 	err = check(folder)
 	if err != nil {
-		return "", Usage("--out: %w", err)
+		return "", folderError(cmd, err)
 	}
 	return folder, nil
+}
+
+// ResultFolder is FreeFolder for a result that the command owns while it runs.
+func ResultFolder(cmd *cobra.Command, otherwise string, check func(dir string) error) (string, error) {
+	return FreeFolder(cmd, otherwise, claiming(cmd, cmd.Name(), check))
 }
 
 // NoArguments refuses arguments.

@@ -29,10 +29,11 @@ const (
 // SeedFolder is where what is kept of one run goes by default, seen from the folder of runs. If a file is in the way
 // there, the run goes beside it.
 func SeedFolder(out string, s *scenarios.Scenario, implementation string, seed uint64) string {
-	return reports.FreePlace(out, seedPlace(s.Name, implementation, seed))
+	return reports.FreePlace(out, SeedPlace(s.Name, implementation, seed))
 }
 
-func seedPlace(scenario, implementation string, seed uint64) string {
+// SeedPlace is SeedFolder whatever is in the way.
+func SeedPlace(scenario, implementation string, seed uint64) string {
 	return filepath.Join(scenario, FileName(implementation), fmt.Sprintf("seed-%d", seed))
 }
 
@@ -49,7 +50,7 @@ func RowFolder(out string, rows []*campaign.Row, row *campaign.Row, seed uint64,
 	if i := slices.Index(namesakes, row.Scenario); i > 0 {
 		name += fmt.Sprintf(".%d", i+1)
 	}
-	return reports.FreePlace(out, seedPlace(name, row.Implementation, seed)+suffix)
+	return reports.FreePlace(out, SeedPlace(name, row.Implementation, seed)+suffix)
 }
 
 // FileName makes a file's name of a lock's, or of what was varied.

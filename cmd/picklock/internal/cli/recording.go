@@ -74,17 +74,6 @@ func ReadRun(cmd *cobra.Command, source string) (*reports.Run, error) {
 	return &reports.Run{Timeline: checker.NewTimeline(&r.History)}, nil
 }
 
-// KeepsInput refuses to overwrite a history with something derived from it.
-func KeepsInput(input string, outputs ...string) error {
-	in, _ := os.Stat(historyPath(input)) // the reader reports a missing file
-	for _, output := range outputs {
-		if out, err := os.Stat(output); err == nil && os.SameFile(in, out) && out.Mode().IsRegular() {
-			return Usage("%s is the input; write to another file", output)
-		}
-	}
-	return nil
-}
-
 // UntilInterrupted runs work that cannot be cancelled, and abandons it when ctx ends.
 func UntilInterrupted[T any](ctx context.Context, work func() (T, error)) (T, error) {
 	var result, none T

@@ -17,6 +17,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/foreign/recorded"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
@@ -129,7 +130,7 @@ func (c *checkCommand) read(args []string) (err error) {
 		}
 		*guaranteed = true
 	}
-	return cli.KeepsInput(args[0], c.trim, c.page)
+	return disk.CheckNotInput(c.trim, c.page)
 }
 
 func (c *checkCommand) run(cmd *cobra.Command, args []string) error {

@@ -57,6 +57,7 @@ func sweepKind(totals *sweep.Totals) outdir.Kind {
 	tables := []string{SweepFile, index.SummaryFile, SavedSweepFile, scenarios.ScenarioFile, foundFile}
 	return outdir.Kind{
 		Name: "sweep", Files: append(tables, sweepFigureFiles(totals, chart.SweepKinds())...), Shared: []string{CaptionsFile},
+		Copies: []string{scenarios.ScenarioFile},
 		Recognize: func(file string, has outdir.Has) bool {
 			return has(SavedSweepFile, `"sweep_format"`) || has(SweepFile, "varied,scenario,implementation,") ||
 				recognizeFigure(file, has)

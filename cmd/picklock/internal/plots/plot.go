@@ -86,7 +86,7 @@ func (p *plotCommand) run(cmd *cobra.Command, args []string) (err error) {
 		return err
 	}
 	result := plotKind(FigureFiles("", p.kinds...)...)
-	folder, err := cli.ResultFolder(cmd, plotFolder(), result.Check)
+	folder, err := cli.FreeFolder(cmd, plotFolder(), result.Check)
 	if err != nil {
 		return err
 	}

@@ -29,9 +29,6 @@ func (s *sweepCommand) folder(
 		if file := filepath.Join(dir, SweepFile); table != nil && table.Conflicts(file) {
 			return &outdir.ConflictError{File: file, Why: "has other runs"}
 		}
-		if file := filepath.Join(dir, foundFile); s.reads(file) {
-			return &outdir.ConflictError{File: file, Why: "is this sweep's input, and it would replace that"}
-		}
 		return s.kind(dir, totals).Check(dir)
 	})
 }
@@ -46,7 +43,7 @@ func (s *sweepCommand) reads(file string) bool {
 // sweep's scenario and run it into the same directory.
 func (s *sweepCommand) kind(dir string, totals *sweep.Totals) outdir.Kind {
 	kind := sweepKind(totals)
-	recorded := outdir.Kind{Name: kind.Name, Files: []string{scenarios.ScenarioFile}}
+	recorded := outdir.Kind{Name: kind.Name, Files: kind.Copies, Copies: kind.Copies}
 	if s.reads(filepath.Join(dir, scenarios.ScenarioFile)) && recorded.Check(dir) != nil {
 		kind.Files = slices.DeleteFunc(kind.Files, func(file string) bool { return file == scenarios.ScenarioFile })
 	}

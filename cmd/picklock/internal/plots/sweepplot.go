@@ -169,7 +169,7 @@ func (p *plotCommand) redraw(cmd *cobra.Command, file string) error {
 		return err
 	}
 	kind := plotKind(sweepFigureFiles(totals, kinds)...)
-	folder, err := cli.ResultFolder(cmd, plotFolder(), kind.Check)
+	folder, err := cli.FreeFolder(cmd, plotFolder(), kind.Check)
 	if err != nil {
 		return err
 	}

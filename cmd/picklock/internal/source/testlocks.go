@@ -4,10 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"os/signal"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -66,7 +63,6 @@ func TakesPackage(newCommand func(*LockSource) *cobra.Command) *cobra.Command {
 			_, build, _ := search.LockOf(args[0]) // the command itself reports a file that it cannot read
 			p.Clocks = build != locktest.Plain
 		}
-		signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // else "| head" would end the process and leave files behind
 		defer p.Close()
 		in.Pkg = p
 		if err := in.open(cmd, &guests); cmd.Context().Err() != nil {

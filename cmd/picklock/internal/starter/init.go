@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
@@ -148,6 +149,9 @@ func (s starter) write(out io.Writer) error {
 		if err := f.write(); errors.Is(err, fs.ErrExist) {
 			fmt.Fprintf(out, "%s exists already, and is left as it is\n", f.path)
 		} else if err != nil {
+			for _, path := range written {
+				_ = os.Remove(path) // or the next attempt would refuse
+			}
 			return err
 		} else {
 			written = append(written, f.path)
@@ -171,12 +175,7 @@ func (f starterFile) write() error {
 	if err := os.MkdirAll(filepath.Dir(f.path), 0o777); err != nil {
 		return err
 	}
-	file, err := os.OpenFile(f.path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
-	if err != nil {
-		return err
-	}
-	_, err = strings.NewReplacer(f.renames...).WriteString(file, string(template))
-	return errors.Join(err, file.Close())
+	return disk.CreateFile(f.path, disk.Text(strings.NewReplacer(f.renames...).Replace(string(template))))
 }
 
 // moduleSetup lists the commands after which the current directory is in a Go module that finds picklock.
