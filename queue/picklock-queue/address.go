@@ -18,9 +18,6 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// tokenVariable is the environment variable with the secret that collector and workers share.
-const tokenVariable = "PICKLOCK_TOKEN"
-
 // address says where the queue is: HOST:PORT for a server of its own, or the URLs of servers that run already. After a
 // question mark come the files for TLS: cert and key of a server, ca of whoever signed it.
 type address struct {
@@ -70,8 +67,10 @@ func (a address) serve(folder string) (*server.Server, error) {
 		return nil, fmt.Errorf("others can reach %s: set %s to a secret, here and for the workers", a.host, tokenVariable)
 	}
 	options := &server.Options{
-		ServerName: "picklock", Host: a.host, Port: a.port, Authorization: token, JetStream: true, StoreDir: folder,
-		NoSigs: true, NoLog: true,
+		ServerName: "picklock", Host: a.host, Port: a.port, JetStream: true, StoreDir: folder, NoSigs: true, NoLog: true,
+	}
+	if err := requireLogin(options, token); err != nil {
+		return nil, err
 	}
 	if a.cert != "" {
 		pair, err := tls.LoadX509KeyPair(a.cert, a.key)
@@ -110,13 +109,10 @@ func (a address) free() error {
 // connect connects to the queue, and again whenever the connection is lost. The options are what the caller adds.
 func (a address) connect(options ...nats.Option) (*nats.Conn, error) {
 	options = append(options, nats.MaxReconnects(-1), nats.ReconnectWait(200*time.Millisecond))
-	if token := os.Getenv(tokenVariable); token != "" {
-		options = append(options, nats.Token(token))
-	}
 	if a.ca != "" {
 		options = append(options, nats.RootCAs(a.ca))
 	}
-	nc, err := nats.Connect(cmp.Or(a.servers, a.String()), options...)
+	nc, err := logIn(cmp.Or(a.servers, a.String()), options...)
 	if _, invalid := errors.AsType[*url.Error](err); invalid && strings.Contains(a.servers, "@") {
 		return nil, errCredentials
 	}
