@@ -34,7 +34,7 @@ name of a lock prints its guarantees, options and mutants.`,
   picklock list dead-record > mine.yaml
   picklock list redis/getset
   picklock list zk- --verbose`,
-		Args: cobra.MaximumNArgs(1),
+		Args: cli.OptionalArgument("one name"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return list(cmd.OutOrStdout(), strings.Join(args, ""), verbose)
 		},

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -309,5 +310,16 @@ func TestFullDisk(t *testing.T) {
 		if left := listing(t, dir); c.blocks == "0" && len(left) > 0 {
 			t.Errorf("%s leaves %v", c.line, left)
 		}
+	}
+}
+
+// Nobody can write in /proc, not even root.
+func TestUnwritableDirectoryIsNamed(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("it needs /proc")
+	}
+	said, code := finish(t, processIn(t, "/proc", "run dead-record"))
+	if code != cli.ExitUsage || !strings.HasPrefix(said, "picklock: cannot write in the current directory: ") {
+		t.Errorf("it exits %d: %s", code, said)
 	}
 }

@@ -134,6 +134,11 @@ func TestDefectsAreTheUnit(t *testing.T) {
 	if len(results) != 2 || results[1].Properties.Defect != "overlap/deleted/clean-up" {
 		t.Fatalf("got the results %+v", results)
 	}
+	for _, r := range results {
+		if rule := log.Runs[0].Tool.Driver.Rules[r.RuleIndex]; r.RuleID != r.Properties.Defect || rule.ID != r.RuleID {
+			t.Errorf("%s has the rule %s, which points to %s", r.Properties.Defect, r.RuleID, rule.ID)
+		}
+	}
 	for _, key := range []string{fingerprintKey, defectKey, githubKey} {
 		if results[0].Fingerprints[key] == results[1].Fingerprints[key] {
 			t.Errorf("two defects of one row share the fingerprint %s", key)

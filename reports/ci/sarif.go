@@ -91,6 +91,7 @@ type (
 		Scenario       string   `json:"scenario"`
 		Implementation string   `json:"implementation"`
 		Kind           string   `json:"kind"`
+		Property       string   `json:"property,omitempty"`
 		Defect         string   `json:"defect,omitempty"`
 		Signatures     string   `json:"signatures,omitempty"`
 		Level          string   `json:"level,omitempty"`
@@ -158,12 +159,12 @@ func WriteSARIF(w io.Writer, c *Campaign) error {
 	index := map[string]int{}
 	problems, uses := c.problems(), map[string][]placed{}
 	for _, x := range problems[:min(len(problems), mostResults)] {
-		id := x.problem.rule()
+		id := x.title() // some readers keep one result for each rule and line
 		if _, known := index[id]; !known {
 			index[id] = len(run.Tool.Driver.Rules)
-			run.Tool.Driver.Rules = append(run.Tool.Driver.Rules, sarifRuleOf(id))
+			run.Tool.Driver.Rules = append(run.Tool.Driver.Rules, sarifRuleOf(x))
 		}
-		result := sarifOf(x, id, index[id])
+		result := sarifOf(x, run.Tool.Driver.Rules[index[id]].ID, index[id])
 		sum := result.Fingerprints[fingerprintKey]
 		use := placed{row: x.row, defect: x.defect}
 		if !slices.Contains(uses[sum], use) {
@@ -201,14 +202,20 @@ func sarifText(text string) sarifMessage {
 	return sarifMessage{strings.NewReplacer("{", "{{", "}", "}}").Replace(text)}
 }
 
-func sarifRuleOf(id string) sarifRule {
-	description := descriptions[id]
+func sarifRuleOf(x placed) sarifRule {
+	id := x.title()
+	short, description := strings.ReplaceAll(id, "-", " "), descriptions[id]
+	if x.defect != nil {
+		id = visible.Line(id)
+		short = id
+		description = cmp.Or(description, "The code under test has the defect "+id+", or an entry for it is out of date.")
+	}
 	if description == "" {
 		description = "The code under test violates " + id + ": " +
 			cmp.Or(checker.Property(id).About(), "see the message") + "."
 	}
 	return sarifRule{
-		ID: id, ShortDescription: sarifText(strings.ReplaceAll(id, "-", " ")),
+		ID: id, ShortDescription: sarifText(short),
 		FullDescription: sarifText(description),
 		Help:            sarifText(description + " The command in the message reproduces it."),
 	}
@@ -232,7 +239,7 @@ func sarifOf(x placed, rule string, index int) sarifResult {
 		Properties: sarifBag{
 			Scenario: visible.Line(x.row.Scenario), Implementation: visible.Line(x.row.Implementation), Kind: x.problem.Kind,
 			Seeds: x.problem.Seeds, Command: visible.Line(x.problem.Command), Folder: visible.Line(x.problem.Folder),
-			Plan: visibleLines(x.problem.Plan),
+			Property: x.problem.Property, Plan: visibleLines(x.problem.Plan),
 		},
 	}
 	if d := x.defect; d != nil {

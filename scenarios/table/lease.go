@@ -20,7 +20,10 @@ const (
 // ParseLease reads a lease that every lock can be given.
 func ParseLease(text string) (time.Duration, error) {
 	lease, err := quantity.ParseDuration(text)
-	if err != nil || !isValidLease(lease) {
+	if err != nil {
+		return 0, err
+	}
+	if !isValidLease(lease) {
 		return 0, fmt.Errorf("want whole milliseconds from %s to %s, such as 30s", quantity.Length(shortestLease),
 			quantity.Length(longestLease))
 	}

@@ -11,10 +11,11 @@ import (
 type lenientDuration struct{ pflag.Value }
 
 func (l lenientDuration) Set(text string) error {
-	if d, err := quantity.ParseDuration(text); err == nil {
-		text = d.String()
+	d, err := quantity.ParseDuration(text)
+	if err != nil {
+		return err
 	}
-	return l.Value.Set(text)
+	return l.Value.Set(d.String())
 }
 
 // RelaxDurations applies lenientDuration to all flags of a command and its subcommands.

@@ -3,11 +3,14 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/outdir"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // parsed is a flag whose text is read, and refused if it is wrong, with the command line.
@@ -85,19 +88,43 @@ func ResultFolder(cmd *cobra.Command, otherwise string, check func(dir string) e
 }
 
 // NoArguments refuses arguments.
-func NoArguments(_ *cobra.Command, args []string) error {
+func NoArguments(cmd *cobra.Command, args []string) error {
 	if len(args) > 0 {
-		return Usage("%q: this command takes no arguments", args[0])
+		return Usage("%q: this command takes no arguments%s", args[0], listAdvice(cmd))
 	}
 	return nil
 }
 
 // OneArgument wants one argument and says which.
 func OneArgument(what string) cobra.PositionalArgs {
-	return func(_ *cobra.Command, args []string) error {
-		if len(args) != 1 {
-			return Usage("want %s, not %d", what, len(args))
+	return func(cmd *cobra.Command, args []string) error {
+		if len(args) == 0 {
+			return Usage("want %s, not 0", what)
+		}
+		return OptionalArgument(what)(cmd, args)
+	}
+}
+
+// OptionalArgument is OneArgument that also accepts none.
+func OptionalArgument(what string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		if len(args) > 1 {
+			return Usage("want %s, not %d%s", what, len(args), listAdvice(cmd))
 		}
 		return nil
 	}
+}
+
+// listAdvice explains surplus arguments if a flag takes a list, as in --vary clients=2 4 8.
+func listAdvice(cmd *cobra.Command) string {
+	var lists []string
+	cmd.Flags().Visit(func(f *pflag.Flag) {
+		if strings.HasSuffix(f.Value.Type(), "Slice") || f.Name == "vary" || f.Name == "seeds" {
+			lists = append(lists, "--"+f.Name)
+		}
+	})
+	if len(lists) == 0 {
+		return ""
+	}
+	return "; the values of " + quantity.List(lists) + " are separated by commas, without spaces"
 }

@@ -3,6 +3,7 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -93,8 +94,25 @@ func FlagError(cmd *cobra.Command, err error) error {
 	}
 	var names []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })
-	if meant := near.Meant("--"+unknown.GetSpecifiedName(), names); meant != "" {
+	name := unknown.GetSpecifiedName()
+	if letters := unknown.GetSpecifiedShortnames(); len(letters) > 1 { // -impl is read as -i -m -p -l
+		name = wordOf(cmd, letters, names)
+		err = fmt.Errorf("unknown flag: -%s; a long flag has two dashes", name)
+	}
+	if meant := near.Meant("--"+name, names); meant != "" && len(name) > 1 {
 		return Usage("%w; %s", err, meant)
 	}
 	return Usage("%w", err)
+}
+
+// wordOf restores the name that was typed with one dash. The parser has dropped its first letters if they are short
+// flags, as the v of -verbose is.
+func wordOf(cmd *cobra.Command, rest string, names []string) string {
+	word, _, _ := strings.Cut(rest, "=")
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		if f.Shorthand != "" && f.Changed && slices.Contains(names, "--"+f.Shorthand+word) {
+			word = f.Shorthand + word
+		}
+	})
+	return word
 }

@@ -4,9 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/impl"
@@ -52,6 +55,30 @@ func (in *LockSource) LoadScenario(word string) (*scenarios.Scenario, error) {
 		return nil, fmt.Errorf("%w; the suite has %s", err, strings.Join(names, ", "))
 	}
 	return scenario, err
+}
+
+// explainingLocks refuses the name of a lock as an argument, which would be taken for a missing file.
+func explainingLocks(in *LockSource, run func(*cobra.Command, []string) error) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, args []string) error {
+		for _, arg := range args {
+			if cmd.Flags().Lookup("impl") != nil && in.isLock(arg) {
+				return cli.Usage("%s is a lock: write --impl %[1]s", arg)
+			}
+		}
+		return run(cmd, args)
+	}
+}
+
+// isLock reports whether a word begins a list of locks, and is neither a file nor the name of a scenario.
+func (in *LockSource) isLock(word string) bool {
+	first, _, _ := strings.Cut(word, ",")
+	name, _, _ := strings.Cut(first, ":")
+	_, noFile := os.Stat(word)
+	if noFile == nil || !isFile(name) {
+		return false
+	}
+	_, err := in.Locks.Catalogue().Lookup(name)
+	return err == nil
 }
 
 func isFile(word string) bool { return strings.ContainsAny(word, "./\\") }
