@@ -38,6 +38,9 @@ type Stream interface {
 // Fixed returns the template that always draws this fault.
 func Fixed(f Fault) Template { return Template{low: f.clone(), high: f.clone()} }
 
+// IsMaybe reports whether the fault has odds.
+func (t Template) IsMaybe() bool { return t.odds.Total > 0 }
+
 // Low returns the fault with every number at its least.
 func (t Template) Low() Fault { return t.low.clone() }
 

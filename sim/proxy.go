@@ -110,6 +110,20 @@ func (p *Process) proxyTimer(after, limit int64) int64 {
 	return min(limit, now+clock.trueSpan(int64(p.nextTimer(time.Duration(after), time.Duration(before)))))
 }
 
+type keepAliveKey struct{}
+
+// SetKeepAliveEnd gives KeepAliveEnd its result.
+func (p Proxy) SetKeepAliveEnd(latest func() time.Duration) { p.locals.Store(keepAliveKey{}, latest) }
+
+// KeepAliveEnd is the latest time at which keep-alive has ended a connection of the program, or is going to; 0 = never.
+func (p Proxy) KeepAliveEnd() time.Duration {
+	latest, set := p.locals.Load(keepAliveKey{})
+	if !set {
+		return 0
+	}
+	return latest.(func() time.Duration)()
+}
+
 type backOffKey struct{}
 
 type backOff struct{ from, to time.Duration }

@@ -113,12 +113,23 @@ func (r *Report) Exercised(kind Kind) bool {
 	holds, writes := r.calls.holds, r.calls.writes
 	switch kind {
 	case Overlap:
-		return slices.ContainsFunc(holds, func(h *hold) bool { return h.call.Process != holds[0].call.Process })
+		return slices.ContainsFunc(holds, func(h *hold) bool { return h.call.Process != holds[0].call.Process }) ||
+			slices.ContainsFunc(holds, r.calls.keptOut)
 	case Stuck:
 		return !r.calls.mayBeStuck()
 	default:
 		return slices.ContainsFunc(writes, func(w write) bool { return w.hold != writes[0].hold })
 	}
+}
+
+// keptOut reports whether a client that was never served was refused during a hold, or waited through a part of it.
+func (r *calls) keptOut(h *hold) bool {
+	during := func(a attempt) bool {
+		return a.result != history.Info && a.call.F != history.Release && a.call.Time < h.end.time && h.grant.Time <= a.until
+	}
+	return slices.ContainsFunc(r.clients, func(c *client) bool {
+		return c.process != h.call.Process && slices.ContainsFunc(c.waiting, during)
+	})
 }
 
 func (r *Report) has(kind Kind) bool { return r.Find(kind) != nil }

@@ -216,3 +216,22 @@ func TestLongestOverlap(t *testing.T) {
 		}
 	}
 }
+
+func TestARivalThatIsKeptOutExercisesMutualExclusion(t *testing.T) {
+	for name, c := range map[string]struct {
+		run  *script
+		want bool
+	}{
+		"no rival":                {run(1).lock(1, 1).unlock(5, 1), false},
+		"refused during the hold": {run(1).lock(1, 1).try(3, 2, history.Fail).unlock(5, 1), true},
+		"waiting during the hold": {run(1).lock(1, 1).ask(3, 2).unlock(5, 1).end(6), true},
+		"refused after the hold":  {run(1).lock(1, 1).unlock(5, 1).try(7, 2, history.Fail), false},
+		"failing with an error":   {run(1).lock(1, 1).try(3, 2, history.Info).unlock(5, 1), false},
+		"nobody holds":            {run(1).try(1, 1, history.Fail).try(1, 2, history.Fail), false},
+	} {
+		report := Check(&c.run.History)
+		if got := report.Exercised(Overlap); got != c.want {
+			t.Errorf("%s: exercised is %v", name, got)
+		}
+	}
+}

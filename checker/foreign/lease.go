@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
@@ -59,6 +60,27 @@ func (in *interpretation) supplyLeases() {
 		in.remark(partlyLeased)
 	}
 	in.reportLateGrants(derived)
+}
+
+// checkDeadlines refuses a deadline that had passed before its call. It is usually a duration, and would leave the
+// hold out of the check. A re-acquire may repeat the deadline of its hold.
+func (in *interpretation) checkDeadlines() error {
+	depths := map[clientLock]int{}
+	for i := range in.calls {
+		c := &in.calls[i]
+		hold := clientLock{in.clientOf(c), c.Key}
+		switch {
+		case c.F == history.Release:
+			depths[hold] = max(depths[hold]-1, 0)
+		case !c.setsLease() || !c.succeeded():
+		case c.result.Deadline != 0 && c.result.Deadline < c.Time && (c.renews() || depths[hold] == 0):
+			return fmt.Errorf(`%s: "deadline" is earlier than its call: want a time on the clock of "time"; `+
+				`record a duration as "own_lease"`, in.where(c.end))
+		case !c.renews():
+			depths[hold]++
+		}
+	}
+	return nil
 }
 
 func (in *interpretation) grantsWithoutDeadline() (grants []*call) {

@@ -84,6 +84,9 @@ func (r *Recording) Interpret(reading Reading) (*Recording, []Question, error) {
 		if err := in.identifyClients(); err != nil {
 			return nil, nil, fmt.Errorf("--client %s: %w", in.Client, err)
 		}
+		if err := in.checkDeadlines(); err != nil {
+			return nil, nil, err
+		}
 		in.readLeaseFields()
 		in.placeCalls()
 		in.askAboutFailedRenewals()

@@ -50,6 +50,9 @@ type Summary struct {
 	Busy time.Duration `json:"busy,omitzero"`
 	// Steady says that these are the figures of Run.SteadyState.
 	Steady bool `json:"steady,omitzero"`
+	// NoGrant says that nobody got the lock in the whole run. Error is then the first one of a client, if it had any.
+	NoGrant bool   `json:"no_grant,omitzero"`
+	Error   string `json:"error,omitempty"`
 	// Window is nil unless Steady is set.
 	Window *Window `json:"window,omitempty"`
 	// Readers and Writers divide the waits. They are nil unless some client asked as a reader.
@@ -97,6 +100,7 @@ func (r *Run) summaryOf(from, to time.Duration) *Summary {
 		Span: max(to-from, 0), Busy: r.busiest(from, to), Requests: within(r.Requests, from, to),
 		WakeUps: within(r.WakeUps, from, to),
 	}
+	s.NoGrant, s.Error = r.grantsNothing()
 	if r.Header.Loop != nil {
 		s.Loop = r.leadership(to)
 		return s
@@ -125,6 +129,19 @@ func (r *Run) summaryOf(from, to time.Duration) *Summary {
 		s.Writers = span.waiting(func(c *Call) bool { return !c.Read })
 	}
 	return s
+}
+
+// grantsNothing reports whether no acquire succeeded and no loop led, and then has the first error of a client.
+func (r *Run) grantsNothing() (nothing bool, firstError string) {
+	for i := range r.Events {
+		switch e := &r.Events[i]; {
+		case e.F == history.Duty || e.Type == history.OK && (e.F == history.Acquire || e.F == history.TryAcquire):
+			return false, ""
+		case e.ByClient():
+			firstError = cmp.Or(firstError, e.Error)
+		}
+	}
+	return true, firstError
 }
 
 // fairness is Jain's index of the grants and of the holding times from an instant on, by machine.

@@ -70,16 +70,13 @@ func (row *Row) accepts(p checker.Property) bool {
 		slices.ContainsFunc(row.Known, func(k KnownViolation) bool { return names(k.What) })
 }
 
-// newerThanAllow are properties that the allow lists of the first release could not name.
-var newerThanAllow = []checker.Property{"errors", "renewal", "one-leader"}
-
 // tolerates reports whether a violation that nothing accepts is only noted. One bug usually violates several
 // properties, so a row with find tolerates the others unless it lists them in allow. A panic is never tolerated.
 func (row *Row) tolerates(p checker.Property) bool {
 	if p == checker.LockCode {
 		return false
 	}
-	if len(row.Expectation.Find) > 0 && (row.Expectation.Allow == nil || slices.Contains(newerThanAllow, p)) {
+	if len(row.Expectation.Find) > 0 && row.Expectation.Allow == nil {
 		return true
 	}
 	// Which properties a bug pattern violates is known only after the merge.

@@ -75,11 +75,11 @@ func TestJudge(t *testing.T) {
 			r.violate(checker.Resource)
 			r.Expectation = scenarios.Expectation{Find: findR1(3), Allow: []checker.Property{}}
 		}, Unexpected, "resource is violated"},
-		{"a property that old allow lists could not name", func(r *Row) {
+		{"errors that allow does not list", func(r *Row) {
 			r.recognise()
 			r.violate("errors")
 			r.Expectation = scenarios.Expectation{Find: findR1(3), Allow: []checker.Property{checker.Resource}}
-		}, AsExpected, "[errors]"},
+		}, Unexpected, "errors is violated"},
 		{"a leak that allow does not list", func(r *Row) {
 			r.recognise()
 			r.violate(checker.Resource)

@@ -253,7 +253,17 @@ func (r *run) heal() {
 // bounds follow from the allowances so far.
 func (r *run) bounds() checker.Bounds {
 	backOff := history.Event{F: history.Allowance, Command: history.AllowBackOff, Wait: r.backOff()}
-	return checker.BoundsOf(&r.recorder.history.Header, append(slices.Clip(r.recorder.allowances), backOff))
+	keepAlive := history.Event{F: history.Allowance, Command: history.AllowTimeout, Wait: r.keepAliveWait()}
+	return checker.BoundsOf(&r.recorder.history.Header, append(slices.Clip(r.recorder.allowances), backOff, keepAlive))
+}
+
+// keepAliveWait is for how long after the heal a client has left a half-open connection to keep-alive, beyond the
+// timeout that the grace allows for.
+func (r *run) keepAliveWait() (longest time.Duration) {
+	for _, c := range r.clients {
+		longest = max(longest, sim.Proxy{Process: c.process}.KeepAliveEnd()-r.scenario.Heal-clientTimeout)
+	}
+	return longest
 }
 
 // backOff is the longest sleep of a client library before a retry, after the heal.
@@ -268,6 +278,7 @@ func (r *run) endWorkload() {
 	r.recorder.lookAgain()
 	r.recording.lateSignal = r.recorder.lateSignal()
 	r.recorder.allow(history.AllowBackOff, r.backOff())
+	r.recorder.allow(history.AllowTimeout, r.keepAliveWait())
 	if servers, onZooKeeper := r.backend.(*zooKeeper); onZooKeeper {
 		servers.allowElection()
 	}

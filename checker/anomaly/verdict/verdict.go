@@ -29,7 +29,7 @@ func Of(h *history.History) []checker.Verdict {
 	}
 	const oneWriter = "fewer than two holds wrote to the resource"
 	exclusion := on(checker.MutualExclusion, anomaly.Overlap, "no two clients relied on the lock at once",
-		"fewer than two clients held the lock, so the property was not exercised")
+		"no two clients held the lock or competed for it, so the property was not exercised")
 	exclusion.By, exclusion.Longest = []string{checker.ByPorcupine}, report.LongestOverlap
 	return []checker.Verdict{
 		exclusion,

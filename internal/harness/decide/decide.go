@@ -64,9 +64,11 @@ type Problem struct {
 // Rows decides the result. The campaign has compared each row with its scenario. This adds what only all rows
 // together can show, such as an accepted defect that is gone, or a pass that checked nothing.
 func Rows(rows []*campaign.Row, o Options) Result {
-	rows = append(o.copies(rows), asFarAsTheyRan(o.copies(o.Extra))...)
+	planned := o.copies(rows)
+	rows = slices.Concat(planned, asFarAsTheyRan(o.copies(o.Extra)))
 	defects := o.defects(rows)
 	if !o.Partial {
+		o.requireOwnFaults(planned)
 		o.requireEvidence(rows)
 	}
 	o.requireDeclarations(rows)

@@ -172,17 +172,16 @@ func withoutFaults(rows []*campaign.Row) []Gap {
 	return []Gap{{Gap: gap.Gap{Kind: gap.NoFault, Text: text}, Rows: idle}}
 }
 
-// missedFaults names the faults of a user's file that were never injected, in too few seeds to make it unknown. The
+// missedFaults names the faults of a user's file that were never injected, where requireOwnFaults allows that. The
 // suite is written for any lock, so it always has some triggers that a given lock never meets.
 func missedFaults(rows []*campaign.Row) (all []Gap) {
 	for _, row := range rows {
-		s := row.Scenario
-		if row.EndedEarly || row.Judgement.Conclusion != campaign.AsExpected || s.Source == "" || s.Source == s.Name {
+		if row.EndedEarly || row.Judgement.Conclusion != campaign.AsExpected || !isUsersScenario(row) {
 			continue
 		}
 		for _, f := range row.Faults {
 			if f.Planned > 0 && f.Struck == 0 {
-				text := fmt.Sprintf("%s: %q was never injected: correct its trigger, or run more seeds", s.Source, f.Text)
+				text := neverInjected(row, f.Text)
 				all = append(all, Gap{Gap: gap.Gap{Kind: gap.MissedFault, Text: text}, Rows: []*campaign.Row{row}})
 			}
 		}

@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker/tally"
@@ -93,4 +94,26 @@ func (o Options) requireEvidence(rows []*campaign.Row) {
 			}
 		}
 	}
+}
+
+// requireOwnFaults makes a row unknown if a fault of the user's own scenario has fired in none of its seeds. A part of
+// the seeds need not have each fault, and nor does one seed that the user has chosen.
+func (o Options) requireOwnFaults(rows []*campaign.Row) {
+	for _, row := range rows {
+		isPart := !row.Shard.Whole() || row.EndedEarly || row.Catch != nil || o.OwnSeeds && row.Seeds.Len() == 1
+		if isPart || !isUsersScenario(row) || row.Judgement.Conclusion != campaign.AsExpected {
+			continue
+		}
+		for i, fault := range slices.Backward(row.Scenario.FaultsFor(row.Expectation)) {
+			if !fault.IsMaybe() && row.Faults[i].Struck == 0 {
+				leaveUnknown(row, campaign.KindUntested, neverInjected(row, fault.String())+`, or begin it with "maybe 1/1"`)
+			}
+		}
+	}
+}
+
+func isUsersScenario(row *campaign.Row) bool { return row.Scenario.Word() != row.Scenario.Name }
+
+func neverInjected(row *campaign.Row, fault string) string {
+	return fmt.Sprintf("%s: %q was never injected: correct its trigger, or run more seeds", row.Scenario.Source, fault)
 }

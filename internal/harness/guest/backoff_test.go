@@ -10,7 +10,7 @@ import (
 // Each case sleeps for 8 s after a lost reply, which is longer than the liveness bound.
 const backOffCases = `import asyncio, time, redis, redis.asyncio, redis.retry, redis.asyncio.retry
 from redis.backoff import ConstantBackoff
-TIMEOUTS = dict(socket_timeout=2, socket_keepalive=False)  # keep-alive has an allowance of its own
+TIMEOUTS = dict(socket_timeout=2)
 def connect(m, package=redis):
   retry = package.retry.Retry(ConstantBackoff(8), 1)
   return package.Redis(host=m.host, port=m.port, retry=retry, **TIMEOUTS)

@@ -24,6 +24,7 @@ type conn struct {
 	wire      net.Conn           // nil until it is open
 	keepAlive time.Duration
 	probe     clockwork.Timer
+	probeDue  time.Duration // in simulated time
 	// unansweredSince is the time of the first write since anything has arrived; zero if there was none.
 	unansweredSince time.Duration
 }
@@ -145,11 +146,41 @@ func (c *conn) restartProbe() {
 	case off && c.probe != nil:
 		c.probe.Stop()
 	case off:
-	case c.probe == nil:
-		c.probe = c.machine.clock.AfterFunc(c.keepAlive, c.probed)
 	default:
-		c.probe.Reset(c.keepAlive)
+		c.probeAfter(c.keepAlive)
 	}
+}
+
+func (c *conn) probeAfter(span time.Duration) {
+	c.probeDue = c.machine.process.Node().TrueTime(span)
+	if c.probe == nil {
+		c.probe = c.machine.clock.AfterFunc(span, c.probed)
+	} else {
+		c.probe.Reset(span)
+	}
+}
+
+// keepAliveEnd is the latest time at which keep-alive has ended a connection, or is going to. A connection that the
+// program has closed first, as at its own timeout, does not count.
+func (m *machine) keepAliveEnd() time.Duration {
+	m.guest.mutex.Lock()
+	defer m.guest.mutex.Unlock()
+	latest := m.keepAliveEnded
+	for _, c := range m.conns { // order-free: a maximum
+		if c.endsSoon() && m.process.HalfOpen(c.wire.LocalAddr()) && m.process.Context().Err() == nil {
+			latest = max(latest, c.probeDue)
+		}
+	}
+	return latest
+}
+
+// endsSoon reports whether keep-alive would end the connection, if it is half-open, within a time that a run waits for.
+func (c *conn) endsSoon() bool {
+	return c.wire != nil && 0 < c.keepAlive && c.keepAlive <= maxTimeout && !c.retransmits()
+}
+
+func (c *conn) retransmits() bool {
+	return c.unansweredSince != 0 && c.machine.process.Retransmits(c.wire.LocalAddr())
 }
 
 // probed ends a connection whose peer has answered no keep-alive probe.
@@ -165,9 +196,12 @@ func (c *conn) probed() {
 		return
 	}
 	rest := c.unansweredSince + retransmissionLimit - m.process.Elapsed()
-	if c.unansweredSince != 0 && rest > 0 && m.process.Retransmits(c.wire.LocalAddr()) {
-		c.probe.Reset(rest)
+	if rest > 0 && c.retransmits() {
+		c.probeAfter(rest)
 		return
+	}
+	if c.endsSoon() {
+		m.keepAliveEnded = m.process.Elapsed()
 	}
 	c.close()
 	m.stepLocked(newEvent("closed", c.id, "timeout"))

@@ -66,8 +66,10 @@ type machine struct {
 	uptime time.Duration // what its monotonic clock shows beyond that of its node
 	conns  map[int64]*conn
 	broken map[int64]time.Duration // when a write to each of those connections first failed
-	calls  []*call                 // by number, from 1
-	stacks map[string][]runtime.Frame
+
+	keepAliveEnded time.Duration // when keep-alive last ended a connection
+	calls          []*call       // by number, from 1
+	stacks         map[string][]runtime.Frame
 }
 
 // machine finds or boots the machine of the calling goroutine.
@@ -112,6 +114,7 @@ func (m *machine) boot() bool {
 	m.timer.Stop()
 	m.process.Go("guest timer", m.tick)
 	m.process.SetTimeout(m.longestTimeout)
+	m.process.SetKeepAliveEnd(m.keepAliveEnd)
 	m.process.SetNextTimer(m.nextTimer)
 	m.process.SetLastTimer(m.lastTimer)
 	m.process.SetBackground(m.background)
@@ -279,11 +282,6 @@ func (m *machine) longestTimeout() (longest time.Duration) {
 	for _, a := range m.stepLocked(newEvent("timers", (now + maxTimeout).Microseconds())) {
 		if a.verb == "latest" {
 			longest = max(micros(a.id)-now, 0)
-		}
-	}
-	for _, c := range m.conns { // order-free: a maximum
-		if c.keepAlive <= maxTimeout {
-			longest = max(longest, c.keepAlive)
 		}
 	}
 	return longest

@@ -45,6 +45,7 @@ type sweepCommand struct {
 	scenarioText []byte
 	// found is the first run that showed what is counted.
 	found *measure.SweepRun
+	dead  deadLocks
 }
 
 // What a sweep takes by default, and the table that it writes.
@@ -84,7 +85,8 @@ grants), stale-write, stuck and token-refused.
 Every overlap counts, and a holder stops only if its lock tells it to.
 Violations do not change the exit code: it is 0, or 2 if a run failed, the sweep
 was interrupted, or --budget cut the default seeds short. Finished runs are
-kept, and every figure says what is missing.`
+kept, and every figure says what is missing. A lock that never grants, even
+without the faults, is left out, and the exit code is 2.`
 
 // NewSweep makes the command sweep.
 func NewSweep(in *source.LockSource) *cobra.Command {
@@ -238,6 +240,10 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 	case ran < all && ctx.Err() == nil:
 		fmt.Fprintf(cmd.OutOrStdout(), "the budget ended %s\n\n", progress)
 	}
+	err = s.dead.leaveOut(ctx, runs, totals)
+	if err != nil || len(totals.Cells) == 0 {
+		return cmp.Or(err, s.dead.err())
+	}
 	if cmd.Flags().Changed("out") {
 		folder = s.kind(folder, totals).Destination(folder, ran == all || ctx.Err() == nil)
 	} else {
@@ -252,7 +258,7 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 	case err == nil && ran < all && !cmd.Flags().Changed("seeds"):
 		return cli.Fail(cli.ExitUnknown, "the budget ended "+progress+"; raise --budget, or vary fewer values")
 	}
-	return err
+	return cmp.Or(err, s.dead.err())
 }
 
 // totals returns the results so far, with the user's labels and formulas.
@@ -299,6 +305,7 @@ func (s *sweepCommand) perform(cmd *cobra.Command, runs *campaign.Sweep, results
 			return cli.Usage("%s: %s", run.Implementation, problem)
 		}
 		run.RoundTrip = s.real.trips[run.Implementation]
+		s.dead.add(&run)
 		if s.found == nil && run.Found() {
 			s.found = &run
 		}

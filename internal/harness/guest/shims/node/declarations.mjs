@@ -8,8 +8,6 @@ import * as modules from './modules.mjs';
 import { unmatched } from './replacements.mjs';
 import { refusal, stackOf } from './stacks.mjs';
 
-/** @type {Record<string, string>} Beside a lock, a function without this option may be the application's own. */
-const REQUIRED = { job: 'longest', leader: 'within' };
 const DURATIONS = ['lease', 'longest', 'every', 'recovery', 'within', 'restarts'];
 
 export function sendSources() {
@@ -53,9 +51,7 @@ function list(exports) {
   if (found.length === 0) {
     refusal('it exports no function named lock, job or leader; "picklock init node" writes a lock, and with --job a job');
   }
-  const hasLock = found.some(({ kind }) => kind === 'lock');
   for (const { name, kind, options } of found) {
-    if (hasLock && kind !== 'lock' && !(REQUIRED[kind] in options)) continue;
     machine.send(`${kind} 0 ${encode(name)}`);
     for (const [option, value] of Object.entries(options)) {
       if (DURATIONS.includes(option) && Number.isNaN(Number(value))) {

@@ -35,12 +35,15 @@ def _is_class(value: object) -> bool:
 
 
 def _bases(members: dict[str, Any]) -> dict[str, type]:
-    """By kind. Beside a lock, or if it is imported, a class Job or Leader may be the application's own."""
+    """By kind. A class Job or Leader may be the application's own if it is imported, or has nothing to call."""
     lock = members.get("Lock")
     bases = {"lock": members["Lock"]} if _is_class(lock) and hasattr(lock, "lock") and hasattr(lock, "unlock") else {}
     for kind, required in (("leader", "within"), ("job", "longest")):
         cls: Any = members.get(kind.title())
-        if _is_class(cls) and (hasattr(cls, required) or ("lock" not in bases and cls.__module__ == stacks.MAIN)):
+        if not _is_class(cls):
+            continue
+        is_test = "lock" not in bases or hasattr(cls, "run") or hasattr(cls, "calls")
+        if hasattr(cls, required) or (is_test and cls.__module__ == stacks.MAIN):
             bases[kind] = cls
     return bases
 
