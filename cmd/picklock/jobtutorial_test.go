@@ -58,11 +58,22 @@ func TestJobTutorial(t *testing.T) {
 		t.Errorf("the page and the README speak of a lost reply and an overlap, and the counterexample is:\n%s", found)
 	}
 
-	before, added, _ := strings.Cut(blocks["diff"][0][1:], "+")
-	fixed := strings.Replace(billing, before, before+added, 1)
+	patched := func(source, diff string) string {
+		version := func(others string) string {
+			return regexp.MustCompile(`(?m)^(`+others+`.*\n|.)`).ReplaceAllString(diff, "")
+		}
+		return strings.Replace(source, version(`\+`), version("-"), 1)
+	}
+	fixed := patched(billing, blocks["diff"][0])
 	step(fixed, job, command+" job-longest", cli.ExitUnknown)
 	job = regexp.MustCompile(`.*picklock_draft.*\n`).ReplaceAllString(job, "")
 	job = strings.Replace(job, "longest = None", "longest = 120", 1)
+	job = strings.Replace(job, "every = None", "every = 86400", 1)
+	printed = step(fixed, job, command+" job-steps --seeds 1 --shrink-budget 0s", cli.ExitViolation)
+	if !strings.Contains(printed, "period/repeated/not-marked") {
+		t.Errorf("a job without a mark gives:\n%s", printed)
+	}
+	fixed = patched(fixed, blocks["diff"][1])
 	step(fixed, job, command+" --seeds 1-2", cli.ExitExpected)
 
 	slow := strings.Replace(job, "longest = 120", "longest = 600", 1)

@@ -78,6 +78,11 @@ def _progress(trial: Trial) -> str:
     )
 
 
+def _is_handler(target: Target, lock_name: str) -> bool:
+    """A handler serves a web request, or has a lock for each of its inputs."""
+    return target.is_route or (bool(target.arguments) and "*" in lock_name)
+
+
 def conclude(winner: Trial, rival: Trial | None, looped: Trial | None) -> Findings:
     """looped is the trial with several items in each loop, if the draft gets those."""
     found, lock, caller, (lease, origin) = Findings(), winner.lock, (looped or winner).caller, _lease(winner)
@@ -107,6 +112,10 @@ def conclude(winner: Trial, rival: Trial | None, looped: Trial | None) -> Findin
         found.notes += stublocks.notes(winner)
         found.notes += [f"the decorator {name} is a stub, and takes no lock" for name in caller.noted("decorator")]
         found.notes += [f"not loaded: {text.removeprefix(os.getcwd() + '/')}" for text in unloaded[:3]]
+    has_period = any(option.startswith("every") for option, _ in found.options)
+    if not has_period and not _is_handler(winner.draft.target, lock.name if lock else ""):
+        question = "FILL IN: the seconds from one run to the next, such as 86400; 0 if it is not periodic"
+        found.options.append(("every = None", question))
     for name in winner.draft.target.other_clients:
         advice = "" if lock else '; if it has the lock, "picklock init python --job" writes a test to fill in'
         found.notes.append(f"the function uses {name}, which a draft does not run{advice}")

@@ -12,6 +12,7 @@ from . import clients
 
 Function = ast.FunctionDef | ast.AsyncFunctionDef
 
+_ROUTE = re.compile(r"\b(route|get|post|put|patch|delete|api_view)\(")
 _LITERALS = {"int": "1", "float": "1.0", "bool": "False"}
 
 
@@ -30,6 +31,7 @@ class Target:
     arguments: tuple[str, ...]
     is_async: bool
     is_generator: bool
+    is_route: bool  # a web framework calls it
     server: project.Server
     other_clients: tuple[str, ...]  # the packages that it uses for a server, and that will be stubs
 
@@ -140,6 +142,7 @@ def find(file: str, name: str) -> Target:
         arguments=tuple(arguments),
         is_async=isinstance(function, ast.AsyncFunctionDef),
         is_generator=_yields(function),
+        is_route=bool(_ROUTE.search(decorators)) or any(each.arg == "request" for each in function.args.args),
         server=server,
         other_clients=other_clients,
     )
