@@ -65,6 +65,7 @@ func (r *reporter) runGate(cmd *cobra.Command, o gate.Options) error {
 	}
 	if !printed { // JSON has only the first line of a crash's report
 		r.in.WriteCrash(cmd.ErrOrStderr(), result.Crash)
+		writeConditions(cmd.ErrOrStderr(), &result)
 	}
 	if err := r.keepResult(report, true); err != nil {
 		return err

@@ -33,12 +33,19 @@ func (r *reporter) writeText(ctx context.Context, out io.Writer, found *gate.Res
 	hasError := func(row *campaign.Row) bool { return row.Failures.Seeds+row.CutShort.Seeds > 0 }
 	switch {
 	case result.Complete:
+		writeConditions(out, found)
 		fmt.Fprintln(out, result.Closing()) // scripts read the last line
 	case ctx.Err() == nil && slices.ContainsFunc(found.Rows, hasError): // a resumed campaign would keep the error
 		fmt.Fprintf(out, "stopped after %d of %s; correct the error above, and run again\n", result.Seeds,
 			quantity.Plural(result.AllSeeds, "seed"))
 	default:
 		r.writeInterrupted(out, result)
+	}
+}
+
+func writeConditions(out io.Writer, found *gate.Result) {
+	for _, line := range found.ConditionLines() {
+		fmt.Fprintln(out, line)
 	}
 }
 

@@ -27,6 +27,8 @@ type Gap struct {
 type Checked struct {
 	Implementation string   `json:"implementation"`
 	Properties     []string `json:"properties"`
+	// Conditions say what a pass rests on. Any other result has none.
+	Conditions []string `json:"conditions,omitempty"`
 }
 
 // words starts with the lock, if the gap has one.

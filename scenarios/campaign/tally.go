@@ -48,6 +48,8 @@ type Tally struct {
 	Calls *tally.Calls `json:"calls,omitempty"`
 	// Errors has each kind of error in which a call of a user-supplied lock ended without a fault or a timeout.
 	Errors []tally.Error `json:"errors,omitempty"`
+	// Leniency is what a pass of the seeds rests on.
+	Leniency tally.Leniency `json:"leniency,omitzero"`
 	// Blame is of the first seed of Failures or Unsupported whose line is known.
 	Blame Blame `json:"blame,omitzero"`
 }
@@ -109,6 +111,9 @@ func tallyOf(seed uint64, outcome *runner.Outcome, faults int) Tally {
 	t.Calls, t.Errors, t.Blame = outcome.Calls, outcome.Errors, blame(seed, outcome.Refused.File, outcome.Refused.Line)
 	if tl := outcome.Timeline; tl != nil && tl.Unsupported() != "" {
 		t.Unsupported = remark(seed, tl.Unsupported())
+	}
+	if tl := outcome.Timeline; tl != nil && tl.Header.Opaque {
+		t.Leniency = tally.LeniencyOf(tl.Events, outcome.Verdicts)
 	}
 	if outcome.CutShort != "" {
 		t.CutShort = remark(seed, "was cut short after its violation, and ended the test: if it goes on, "+
@@ -245,6 +250,7 @@ func (t *Tally) join(next *Tally) {
 	}
 	t.Failures.join(next.Failures)
 	t.joinErrors(next)
+	t.Leniency.Add(next.Leniency)
 	t.Starved += next.Starved
 	t.Crashes.join(next.Crashes)
 	t.Unsupported.join(next.Unsupported)

@@ -144,6 +144,9 @@ var (
 	wordStart = regexp.MustCompile(`\B[A-Z]`)
 )
 
+// Option writes the name of an option, which is given as Go spells it, in the program's language.
+func (p Program) Option(name string) string { return p.spell("{" + name + "}") }
+
 // spell puts a step into the terms of the program's server, subject and language.
 func (p Program) spell(text string) string {
 	either := func(t traits, with, without string) string {

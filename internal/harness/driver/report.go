@@ -43,7 +43,9 @@ func (tr *trial) report(r *gate.Result) string {
 	if r.Conclusion == campaign.AsExpected {
 		text := tr.pass(r)
 		tr.t.Log(text)
-		return text
+		conditions := r.ConditionLines()
+		tell(conditions...)
+		return strings.Join(append([]string{text}, conditions...), "\n")
 	}
 	failures := tr.failures(r)
 	for _, failure := range failures {

@@ -37,7 +37,7 @@ type gate struct {
 // then starts no further seed, and reports what it has.
 func Run(ctx context.Context, o Options) (r Result, err error) {
 	g := &gate{Options: o}
-	r.Summary = summary.Summary{Locks: o.Locks, Rerun: o.Rerun, Timed: o.Timed}
+	r.Summary = summary.Summary{Locks: o.Locks, Rerun: o.Rerun, Timed: o.Timed, PlainBuild: o.PlainBuild}
 
 	if r.Replays, err = g.replayRegressionCases(); err != nil {
 		return r, err

@@ -29,6 +29,8 @@ type Summary struct {
 	Rerun func(*campaign.Row, campaign.Reason) string
 	// Timed adds the time of each row. Without it, equal campaigns give equal bytes.
 	Timed bool
+	// PlainBuild says that the Go code under test is not instrumented.
+	PlainBuild bool
 }
 
 // Campaign is the result in the form that the machine-readable formats have in common.
@@ -65,7 +67,7 @@ func Join(a, b Summary) Summary {
 	return Summary{
 		Result: decide.Join(a.Result, b.Result), Locks: slices.Concat(a.Locks, b.Locks),
 		Besides: slices.Concat(a.Besides, b.Besides), Counterexamples: slices.Concat(a.Counterexamples, b.Counterexamples),
-		Violations: violations, Timed: a.Timed || b.Timed,
+		Violations: violations, Timed: a.Timed || b.Timed, PlainBuild: a.PlainBuild || b.PlainBuild,
 		Rerun: func(row *campaign.Row, reason campaign.Reason) string {
 			if slices.Contains(b.Rows, row) {
 				return b.Rerun(row, reason)
@@ -109,7 +111,10 @@ func (s *Summary) gaps() (all []ci.Gap) {
 func (s *Summary) checked() (all []ci.Checked) {
 	for _, lock := range s.Locks {
 		if own := decide.Of(s.Rows, lock.Name); len(own) > 0 {
-			all = append(all, ci.Checked{Implementation: lock.Name, Properties: propertyNames(decide.GuaranteesOf(own).Checked)})
+			all = append(all, ci.Checked{
+				Implementation: lock.Name, Properties: propertyNames(decide.GuaranteesOf(own).Checked),
+				Conditions: s.conditions(lock),
+			})
 		}
 	}
 	return all

@@ -18,3 +18,5 @@ def test_lock(capfd: pytest.CaptureFixture[str]) -> None:
     if run.returncode != 0:
         pytest.fail(f"picklock exited with code {run.returncode}\n{run.stdout}", pytrace=False)
     print(run.stdout)
+    with capfd.disabled():  # pytest would hide what the pass rests on
+        print(*(line for line in run.stdout.splitlines() if line.startswith("condition")), sep="\n")

@@ -1,0 +1,79 @@
+package summary
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/harness/decide"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+func passOf(name string, g impl.Guarantees, seen campaign.Tally) Summary {
+	row := &campaign.Row{Implementation: name, Scenario: &scenarios.Scenario{Name: "contention"}, Tally: seen}
+	return Summary{
+		Result: decide.Result{Rows: []*campaign.Row{row}},
+		Locks:  []campaign.Description{{Name: name, Guarantees: g, Lease: 8 * time.Second}},
+	}
+}
+
+func TestConditionsApplyToTheProgram(t *testing.T) {
+	var (
+		assumed  = campaign.Tally{Leniency: tally.Leniency{AssumedDeadline: true, Limitations: []string{"failover"}}}
+		informed = campaign.Tally{Leniency: tally.Leniency{Informed: true}}
+		unstable = campaign.Tally{Unstable: campaign.Remarks{Seeds: 1}}
+		job      = func(j impl.Job) impl.Guarantees {
+			j.Longest = 2 * time.Minute
+			return impl.Guarantees{Job: j}
+		}
+	)
+	for _, c := range []struct {
+		pass       Summary
+		has, lacks string
+	}{
+		{passOf("TestLock", impl.Guarantees{}, assumed), "must end within 7.9s", "loss signal"},
+		{passOf("TestLock", impl.Guarantees{}, assumed), "such as a pause of the process or a failover", "evicted"},
+		{passOf("TestLock", impl.Guarantees{}, informed), "deadline or loss signal", "7.9s"},
+		{passOf("TestLock", impl.Guarantees{SharedHandle: true}, unstable), "did not repeat", "not checked"},
+		{passOf("python/Lock", impl.Guarantees{}, informed), "`shared_handle`", "did not repeat"},
+		{passOf("python/Job", job(impl.Job{}), campaign.Tally{}), "declare `every`", "two holders"},
+		{passOf("python/Job", job(impl.Job{Every: time.Hour}), campaign.Tally{}), "within 2m", "`every`"},
+		{passOf("TestPay", job(impl.Job{Invariant: true}), campaign.Tally{}), "declare `Concurrent`", "`Every`"},
+	} {
+		lines := c.pass.ConditionLines()
+		text := strings.Join(lines, "\n")
+		if len(lines) > 4 || !strings.Contains(text, c.has) || strings.Contains(text, c.lacks) {
+			t.Errorf("want %q and not %q in at most four lines, got:\n%s", c.has, c.lacks, text)
+		}
+	}
+}
+
+func TestOnlyAPassHasConditions(t *testing.T) {
+	s := passOf("TestLock", impl.Guarantees{}, campaign.Tally{})
+	s.Conclusion = campaign.Inconclusive
+	if lines := s.ConditionLines(); lines != nil {
+		t.Errorf("an unknown result has %q", lines)
+	}
+}
+
+func TestLocksShareTheirConditions(t *testing.T) {
+	s := Join(passOf("A", impl.Guarantees{}, campaign.Tally{}),
+		passOf("B", impl.Guarantees{SharedHandle: true}, campaign.Tally{}))
+	lines := s.ConditionLines()
+	if len(lines) != 2 || !strings.HasPrefix(lines[0], "condition: two holders") ||
+		!strings.HasPrefix(lines[1], "condition of A: not checked") {
+		t.Errorf("got %q", lines)
+	}
+}
+
+func TestEveryLimitationHasItsOccasion(t *testing.T) {
+	for _, l := range checker.Limitations() {
+		if occasions[l.Name] == "" {
+			t.Errorf("%s has no words in occasions", l.Name)
+		}
+	}
+}
