@@ -92,8 +92,8 @@ type Lock struct {
 // Mutex is what a test does with a lock. Lock and Unlock must be there; the other fields are for locks that can do
 // more. Each is called by one goroutine at a time, unless the Lock has SharedHandle.
 type Mutex struct {
-	// Lock waits for the lock until ctx ends. A nil error means that it is held; ctx then stays live for
-	// as long as the caller relies on the hold.
+	// Lock waits for the lock until ctx ends. A nil error means that it is held. The hold must then outlast ctx,
+	// as with a caller's "defer cancel()", or else the lock must close Lost when ctx ends.
 	Lock func(ctx context.Context) error
 	// Unlock gives one hold back. An error means that the lock may still be there; some scenarios then call it again.
 	Unlock func(ctx context.Context) error

@@ -98,6 +98,9 @@ func RecordedOptions(h *history.History) Options {
 
 // recordedProperties leaves out those that the history of a user-supplied lock cannot show.
 func recordedProperties(h *history.Header) []Property {
+	if h.Checks != nil && h.Checks.OnlyExclusion {
+		return []Property{MutualExclusion}
+	}
 	if !h.Opaque {
 		return nil
 	}

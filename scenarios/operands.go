@@ -189,6 +189,23 @@ var (
 	withRetry     = phrase("with retry", func(s *Step) *bool { return &s.Again })
 )
 
+var (
+	andCancel  = phrase("and cancel", func(s *Step) *bool { return &s.Cancels })
+	andTimeOut = phrase("and time out", func(s *Step) *bool { return &s.TimesOut })
+)
+
+// contextEnd is "[and cancel|and time out]".
+var contextEnd = operand{
+	read: func(s *Step, words []string) ([]string, error) {
+		rest, err := andCancel.read(s, words)
+		if s.Cancels {
+			return rest, err
+		}
+		return andTimeOut.read(s, words)
+	},
+	write: func(s Step) string { return cmp.Or(andCancel.write(s), andTimeOut.write(s)) },
+}
+
 // retries is "[with retry|until answered]".
 var retries = operand{
 	read: func(s *Step, words []string) ([]string, error) {

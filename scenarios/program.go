@@ -40,6 +40,23 @@ type Step struct {
 
 	Lease   time.Duration `json:",omitzero"` // Lock, Try: the lease of this call; 0 = that of the scenario
 	Permits int           `json:",omitzero"` // Lock, Try: how many it takes; 0 = one
+
+	// Cancels and TimesOut say how the context of a successful Lock ends as that returns. With neither it stays live.
+	Cancels  bool `json:",omitzero"`
+	TimesOut bool `json:",omitzero"`
+}
+
+// EndsContext reports whether the step ends the context of its acquire once that has succeeded.
+func (s Step) EndsContext() bool { return s.Cancels || s.TimesOut }
+
+// EndsContexts reports whether any step of the workload does.
+func (s *Scenario) EndsContexts() bool {
+	for _, p := range s.Programs { // order-free: any of them
+		if slices.ContainsFunc(p.Steps, Step.EndsContext) {
+			return true
+		}
+	}
+	return false
 }
 
 // String renders the step as it is written in a scenario.
@@ -65,8 +82,9 @@ func rangeText(r sim.Range) string {
 	return r.Min.String() + ".." + r.Max.String()
 }
 
-// ParseStep reads one step: "wait D", "lock [for D] [until answered]", "try", "work D", "lead D", "write", "unlock
-// [until answered|with retry]", "nest N..M [for D]". D is a duration or a range of two, "1s..3s".
+// ParseStep reads one step: "wait D", "lock [for D] [until answered] [and cancel|and time out]", "try", "work D",
+// "lead D", "write", "unlock [until answered|with retry]", "nest N..M [for D]". D is a duration or a range of two,
+// "1s..3s".
 // There are also "extend", "query [on KEY...]", "downgrade [for D]" and "gather N..M keys for D". A lock or try may
 // begin with "read", and end with "with lease D", "with N permits" and "on KEY...", in that order. A job has
 // "run D [and fail] [until it works] [as ENTRY INPUT...]", and a leader loop "loop".

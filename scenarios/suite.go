@@ -75,6 +75,7 @@ var requirements = map[string]requirement{
 	"zookeeper":     {met: func(l fitting) bool { return l.Backend == ZooKeeperMachine }},
 	"cluster":       {met: func(l fitting) bool { return l.Guarantees.Cluster }},
 	"user-lock":     {met: func(l fitting) bool { return l.Library }},
+	"go-lock":       {met: func(l fitting) bool { return l.Library && !l.Guest }},
 	"fair":          {met: func(l fitting) bool { return l.Guarantees.Fair }},
 	"readers":       {met: func(l fitting) bool { return l.Guarantees.ReadWrite }, ofKind: true},
 	// A minute is much longer than the grace, and no shorter than a lease that the lock has built in.

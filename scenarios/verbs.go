@@ -52,7 +52,7 @@ func init() {
 	verbs = []verb{
 		{name: Wait, operands: []operand{howLong}, lasts: true},
 		{
-			name: Lock, operands: []operand{timeout, untilAnswered, withLease, withPermits, onKeys}, depth: 1,
+			name: Lock, operands: []operand{timeout, untilAnswered, contextEnd, withLease, withPermits, onKeys}, depth: 1,
 			precondition: Program.checkAccess,
 		},
 		{name: Try, operands: []operand{withLease, withPermits, onKeys}, depth: 1, precondition: Program.checkAccess},

@@ -61,6 +61,8 @@ type Checks struct {
 	AsDeployed bool `json:"as_deployed,omitzero"`
 	// Unexcused says that the run is a measurement: the clients assumed no deadline, and the checker excuses nothing.
 	Unexcused bool `json:"unexcused,omitzero"`
+	// OnlyExclusion says that mutual exclusion is the only property to check.
+	OnlyExclusion bool `json:"only_exclusion,omitzero"`
 	// LongestLease is that of a further lock of a job or a loop, if it is longer than the lease of the header.
 	LongestLease time.Duration `json:"longest_lease,omitzero"`
 }

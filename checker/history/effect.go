@@ -40,6 +40,8 @@ type Traffic struct {
 	// Attempts are kept for a hold with neither a deadline nor a loss signal: the failed requests of its acquire, and all
 	// that its machine sent from then until its release returned.
 	Attempts []Attempt `json:"attempts,omitempty"`
+	// Leasing are the requests before a job's work that set the TTL of a lock key, and got their replies.
+	Leasing []Attempt `json:"leasing,omitempty"`
 	// Earlier are the failed requests that such a hold's machine had under way in the lease before the acquire.
 	Earlier []Attempt `json:"earlier,omitempty"`
 }

@@ -107,6 +107,8 @@ type Event struct {
 	Assumed bool `json:"assumed,omitzero"`
 	// Notifies says of a successful acquire that the lock signals the loss of this hold.
 	Notifies bool `json:"notifies,omitzero"`
+	// ContextEnd says of a successful acquire that its caller ended its context at once, and went on relying on the hold.
+	ContextEnd ContextEnd `json:"context_end,omitzero"`
 	// Contended says of an acquire that ended in an error that it did compete for the lock: the server answered it, or
 	// another thread of its process held the lock or waited for it.
 	Contended bool `json:"contended,omitzero"`
@@ -156,6 +158,15 @@ type Event struct {
 	Previous *Record `json:"previous,omitzero"` // RecordSet/RecordGone: what was there before, nil = nothing
 	Record   *Record `json:"record,omitzero"`   // RecordSet: what is there now
 }
+
+// ContextEnd is how the context of a call has ended.
+type ContextEnd string
+
+// The ways in which a context ends.
+const (
+	ContextCancelled ContextEnd = "cancelled"
+	ContextTimedOut  ContextEnd = "timed-out"
+)
 
 // Record is what a lock's record on the server said.
 type Record struct {

@@ -45,7 +45,7 @@ var (
 var weights = map[cause.Fact]int{
 	cause.NeedsClock: 1, cause.Preempted: 1, cause.Declined: 1, cause.Starved: 1, cause.Held: 1, cause.Silent: 1,
 	cause.NoRenewal: 1, cause.Stayed: 2, cause.Fault: -1, cause.WaitsAt: -1, cause.RenewalPeriod: -1, cause.LeaseRan: -1,
-	cause.Overdue: 1,
+	cause.Overdue: 1, cause.HeldUp: 1, cause.ContextEnded: 2,
 }
 
 // partsOf returns the headline of a cause and the clauses to word. The violation says all about an abort.

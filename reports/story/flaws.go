@@ -28,6 +28,11 @@ func (w wording) ofFlaws() string {
 		}
 		return w.say("%s %s until %s, more than a lease after the grant or renewal on which it began, at %s",
 			w.thread(), activity, w.To, w.From)
+	case cause.HeldUp:
+		return w.say("%s held up the work until %s", w.request(e), w.To)
+	case cause.ContextEnded:
+		return w.say("the context of %s %s as that returned at %s; with live contexts the run passes", event,
+			contextEnds[event.ContextEnd], event.Time)
 	case cause.NoDeadline:
 		return w.say("%s had stated no deadline", event)
 	case cause.Token:

@@ -182,6 +182,10 @@ func (t *teller) timedOut(id int) bool {
 	})
 }
 
+var contextEnds = map[history.ContextEnd]string{
+	history.ContextCancelled: "was cancelled", history.ContextTimedOut: "reached its deadline",
+}
+
 func (t *teller) acquiredText(e *history.Event) string {
 	text := "acquired" + TokenWords(e.Token)
 	if e.Count > 1 {
@@ -189,6 +193,9 @@ func (t *teller) acquiredText(e *history.Event) string {
 	}
 	if e.Deadline != 0 {
 		text += ", " + validity(e)
+	}
+	if e.ContextEnd != "" {
+		text += "; then its context " + contextEnds[e.ContextEnd]
 	}
 	var holders []int
 	for _, hold := range t.c.Holds {

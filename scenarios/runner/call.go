@@ -7,6 +7,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/scenarios"
 )
 
 // invoke records the invocation of a call to the lock.
@@ -45,6 +46,24 @@ func (c *client) begin(what faults.Call) (ctx context.Context, end func(held boo
 		} else if cancels {
 			cancel(false)
 		}
+	}
+}
+
+// contextOfStep derives the context of an acquire that its step may end. end is called when the acquire has succeeded.
+func (c *client) contextOfStep(
+	parent context.Context, step scenarios.Step,
+) (ctx context.Context, end func() history.ContextEnd) {
+	if !step.EndsContext() || c.run.keepsContexts {
+		return parent, func() history.ContextEnd { return "" }
+	}
+	ctx, cancel := impl.WithEnd(parent)
+	return ctx, func() history.ContextEnd {
+		// In an event of its own, the lock's goroutines cannot race with the client.
+		c.do(func() { c.run.world.At(c.run.world.Now(), func() { cancel(step.TimesOut) }) })
+		if step.TimesOut {
+			return history.ContextTimedOut
+		}
+		return history.ContextCancelled
 	}
 }
 

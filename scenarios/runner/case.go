@@ -34,6 +34,8 @@ type testCase struct {
 	// replacesFaulty marks a rerun without some faults. It keeps the probes that follow a fault, or it could pass for
 	// want of them.
 	replacesFaulty bool
+	// keepsContexts marks a rerun in which no step ends the context of its acquire.
+	keepsContexts bool
 	// recordsRecovery says that the calls of the recovery check are recorded, because it has failed before.
 	recordsRecovery bool
 	// clockOffset is added to all wall clocks.
@@ -106,6 +108,9 @@ func (c *testCase) fits() error {
 		return fmt.Errorf("scenario %s does not fit %s: %s", s.Name, name, s.Misfit(c.entry.Guarantees))
 	case c.rules.locksOnly && (c.entry.Guarantees.IsJob() || c.entry.Guarantees.IsLoop()):
 		return fmt.Errorf("scenario %s: as-deployed is for locks, and %s is none; remove the key", s.Name, name)
+	case c.rules.onlyExclusion && c.entry.Guest:
+		return fmt.Errorf("scenario %s ends the context of an acquire, and %s has none; remove %q and %q", s.Name, name,
+			"and cancel", "and time out")
 	case lacks != "":
 		return fmt.Errorf("scenario %s needs a lock that declares %s, and %s does not", s.Name, lacks, c.entry.Name)
 	case c.entry.TimeServer && !s.TimeServer:

@@ -55,6 +55,10 @@ func (c *testCase) checkProperties(rec *recording) *Outcome {
 		o.Verdicts = onlyFinalViolations(o.Verdicts)
 		return o
 	}
+	if c.rules.onlyExclusion {
+		o.dropLeaks()
+		return rec.endAborted()
+	}
 	c.warn(rec)
 	rec.warnOfAvoidableOverlaps()
 	if o.violates(checker.Recovery) { // the calls of a job may be waiting, and not hung

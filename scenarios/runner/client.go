@@ -300,6 +300,7 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 	c.invoke(call, func() { c.run.recorder.waits(c, true) })
 	held, err := false, error(nil)
 	ctx, end := c.begin(faults.Acquire)
+	ctx, endContext := c.contextOfStep(ctx, step)
 	switch {
 	case f == history.Acquire:
 		err = lock.Lock(ctx)
@@ -324,6 +325,7 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 		e.Type = history.Fail
 	default:
 		c.entered(&e)
+		e.ContextEnd = endContext()
 	}
 	now, outermost := c.belief, c.depth == 1 && len(c.entries) == 0
 	c.record(e, func() {

@@ -86,6 +86,7 @@ func (c *driver) addEvidence(rec *recording) {
 	c.reportWarnings(rec)
 	c.rerunWithoutClockFaults(rec.outcome) // before a cause may blame a clock
 	c.rerunWithoutStalls(rec.outcome)      // before a cause may blame a stall
+	c.rerunWithLiveContexts(rec.outcome)   // before a cause may blame the end of a context
 }
 
 // decide records and checks the case. A violation that a late waiter can have caused does not count: the case is run

@@ -72,6 +72,17 @@ func (c *driver) rerunWithoutStalls(o *Outcome) {
 	o.Evidence.PassesWithoutStalls = without.decide().outcome.passes()
 }
 
+// rerunWithLiveContexts repeats a traced case that has failed without ending the context of any acquire, and adds the
+// result to the evidence. No cause blames a context without that result.
+func (c *driver) rerunWithLiveContexts(o *Outcome) {
+	if !c.rules.onlyExclusion || o.Err != nil || o.Evidence == nil || !o.hasViolation() || c.setup.BreakAt != nil {
+		return
+	}
+	live := *c
+	live.keepsContexts, live.setup.Trace, live.setup.Exchanges = true, sim.HashOnly, false
+	o.Evidence.PassesWithLiveContexts = live.decide().outcome.passes()
+}
+
 // passes reports whether the run ended, and its checks finished without a violation.
 func (o *Outcome) passes() bool {
 	gaveUp := slices.ContainsFunc(o.Verdicts, func(v checker.Verdict) bool { return v.GaveUp })

@@ -37,6 +37,7 @@ type rules struct {
 	probes          bool // the recovery check and the audit follow the workload
 	awaitsOpenCalls bool
 	tableResults    bool // a lock's verdicts are the five results of package anomaly
+	onlyExclusion   bool // mutual exclusion is the only property, and nothing is warned of
 	recordsSessions bool // each request to ZooKeeper is recorded with its session
 }
 
@@ -72,6 +73,10 @@ var ruleRows = []ruleRow{
 	}},
 	// "production": a gate with the settings that an application has.
 	{func(s *scenarios.Scenario) bool { return s.Production }, func(r *rules) { r.clientDefaults = true }},
+	// "lock and cancel": a lock may end such a hold and tell its holder, which the other checks would count against it.
+	{(*scenarios.Scenario).EndsContexts, func(r *rules) {
+		r.onlyExclusion, r.probes, r.awaitsOpenCalls = true, false, false
+	}},
 }
 
 // withoutHelp takes away what a gate does for its holders, so that the run shows what would have happened.
@@ -102,6 +107,7 @@ func (c *testCase) use(s *scenarios.Scenario) {
 // recordPurpose stores in a history what its run was for. The methods of history.Header interpret that.
 func (c *testCase) recordPurpose(checks *history.Checks) {
 	checks.AsDeployed, checks.Unexcused = c.scenario.AsDeployed, c.scenario.Unexcused
+	checks.OnlyExclusion = c.rules.onlyExclusion
 }
 
 // tableRecoveryBound is the scenario's RecoveryBound with the clients of the table.

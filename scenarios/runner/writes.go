@@ -157,7 +157,7 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 	}
 	for _, k := range effect.Keys {
 		if k.Leased && r.traffic != nil && r.ownKeys && !k.Aside {
-			r.traffic.Leased(fact.Node, k.Key)
+			r.traffic.Leased(e.Conn, fact.Node, k.Key)
 		}
 	}
 	r.add(fact)

@@ -179,7 +179,8 @@ func (a *analysis) find() []Clause {
 func (a *analysis) ofLock() []Clause {
 	switch a.v.Kind {
 	case checker.KindOverlap, checker.KindTwoLeaders:
-		return a.overlap()
+		clauses := a.overlap() // it finds the grants
+		return append(a.endedContext(), clauses...)
 	case checker.KindUnrecovered:
 		return a.first(a.overlapInRecovery, a.stuck)
 	case checker.KindLostExtended, checker.KindLossUnsignalled:

@@ -45,6 +45,8 @@ var leakRows = []*Kind{
 // overlapRows: the data of a holder did not keep another out.
 var overlapRows = []*Kind{
 	row("overlap/outlived/no-deadline", "a holder goes on although a fault has let its lease run out", has(Overdue)),
+	row("overlap/ended/context", "a hold ends with the context of its acquire, and the holder is not told",
+		has(ContextEnded)),
 	row("overlap/unchecked/own-node", "an acquire succeeds although its own node is gone", has(Unnoticed)),
 	row("overlap/identity/shared", "two clients or threads use one owner token", has(SameToken)),
 	row("overlap/identity/reused", "a client reuses its owner token, so a late request matches its next hold",

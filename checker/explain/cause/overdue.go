@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -13,6 +14,10 @@ import (
 // Overdue says that the hold or the work which began with Event rested on a lease that had been received by From, and
 // went on until To, which is more than a lease later.
 const Overdue Fact = "overdue"
+
+// HeldUp says that Request got no reply in the usual time, so that its call went on only at To. The work that began
+// with Event was shorter than the lease.
+const HeldUp Fact = "held-up"
 
 // overdue explains an overlap whose holder has outlasted its excuse. However the rival got in, the one mistake is that
 // nothing stopped the holder.
@@ -28,6 +33,9 @@ func (a *analysis) overdue() []Clause {
 	if fault := a.obstruction(began.Node, limit.Lost); fault != nil {
 		clauses = append(clauses, Clause{Fact: Fault, Event: fault})
 	}
+	if a.header.Job != nil && went.To-began.Time <= a.header.Lease {
+		clauses = append(clauses, a.heldUp(began, limit.Received, went.To-limit.Due)...)
+	}
 	if i >= 0 {
 		clauses = append(clauses, a.expiryOf(a.grants[i])...)
 	}
@@ -35,6 +43,33 @@ func (a *analysis) overdue() []Clause {
 		went.Source = a.about(Acquired, a.Op(began)).Source
 	}
 	return append(clauses, went)
+}
+
+// heldUp cites the request that took the most time between the receipt of a lease and the work, with its repetitions.
+// It is nil unless that request explains the whole overrun.
+func (a *analysis) heldUp(began *history.Event, received, overrun time.Duration) (clauses []Clause) {
+	sent := ledger.Filter(a.Entries, func(e *ledger.Entry) bool {
+		return e.IsRequest() && e.Client == began.Node && received <= e.Sent && e.Sent < began.Time
+	})
+	slices.SortStableFunc(sent, func(x, y *ledger.Entry) int { return cmp.Compare(x.Sent, y.Sent) })
+	longest := overrun
+	for i, e := range sent {
+		if e.Answered(e.Sent + roundTrip) {
+			continue
+		}
+		c := a.of(HeldUp, e)
+		c.Event, c.To = began, began.Time
+		answered := slices.IndexFunc(sent[i:], func(again *ledger.Entry) bool {
+			return slices.Equal(again.Args, e.Args) && again.Answered(began.Time) && again.Error == ""
+		})
+		if answered >= 0 {
+			c.To = sent[i+answered].Arrived
+		}
+		if c.To-e.Sent > longest {
+			longest, clauses = c.To-e.Sent, []Clause{c}
+		}
+	}
+	return clauses
 }
 
 // endOfHold is when the last claim ended of the hold that began with an event.

@@ -44,6 +44,8 @@ type Log struct {
 	// Stalls are the preemptions, in order. PassesWithoutStalls says that the case was repeated without them, and passed.
 	Stalls              []Stall `json:",omitempty"`
 	PassesWithoutStalls bool    `json:",omitempty"`
+	// PassesWithLiveContexts says that the case passed when it was repeated without ending the context of any acquire.
+	PassesWithLiveContexts bool `json:",omitempty"`
 	// Function is "job" or "loop" if the subject is no lock.
 	Function string `json:",omitempty"`
 	// Entered has the stacks from which a job began its work or a loop did its duty, by the index of that event.

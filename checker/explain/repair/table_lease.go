@@ -7,6 +7,9 @@ const (
 	oneLeaseLater = "one lease after the last successful acquire or renewal was sent, less a margin for drift, such " +
 		"as 1 % of the lease."
 	orFence = "Or have the store check a fencing token, and declare {Fenced} with an invariant."
+
+	orKeepContext = "Or, if the lock is meant to end with its context, give it this one in the test: " +
+		"`hold, end := context.WithCancel(context.WithoutCancel(ctx)); defer context.AfterFunc(ctx, end)()`."
 )
 
 // leaseRepairs are about how long the lock lasts.
@@ -55,6 +58,8 @@ var leaseRepairs = []Repair{
 	{
 		"overlap/outlived/no-deadline",
 		[]step{
+			given(lateStart, "Renew the lock, or check your clock, just before the work. Skip the work if the renewal "+
+				"fails, or if the rest of the lease is too short for it. "+orFence),
 			given(ignoredSignal, "If the real work ends when the event or signal that it is given is set, declare "+
 				"{Stops}: only then does the stand-in obey it. Otherwise make it do so, before the lease can have ended."),
 			on(ofJob|onZooKeeper, stopWithTheSession+" Then declare {Stops}. "+orFence),
@@ -67,6 +72,15 @@ var leaseRepairs = []Repair{
 		},
 		"A holder that cannot reach the server is not told that its lease has ended, so it has to keep the time " +
 			"itself.",
+	},
+	{
+		"overlap/ended/context",
+		[]step{
+			on(renews, "Renew on context.WithoutCancel(ctx), and stop that in Unlock. "+orKeepContext),
+			otherwise("Keep the hold on context.WithoutCancel(ctx), and end it in Unlock. " + orKeepContext),
+		},
+		"Callers limit the wait for a lock with a timeout and defer cancel(), and go on working after that context has " +
+			"ended.",
 	},
 	{
 		"overlap/unlocked/lost */unrenewed/refused ignored-loss",

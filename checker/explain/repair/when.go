@@ -96,6 +96,7 @@ var (
 	wonInVain      = cites(cause.AskedAgain, "the acquire went on waiting after its own takeover")
 	missedLoss     = cites(cause.Missed, "the hold went on after a renewal had found its key gone")
 	unbalanced     = cites(cause.Unbalanced, "a permit was not returned")
+	lateStart      = cites(cause.HeldUp, "a request held up work that would have fitted into the lease")
 	lateTimeout    = &sign{"late-timeout", "the client gave up a lost request, but late", hungUntilTimeout}
 	renewerEnded   = &sign{"renewer-ended", "no renewer was left after a failed renewal", endedAfterError}
 	renewerHangs   = &sign{"renewer-hangs", "a renewal had no reply", mayHaveTimedOut}

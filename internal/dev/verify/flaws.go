@@ -44,6 +44,13 @@ var flawChecks = map[cause.Fact]func(claim) bool{
 		return won(c.Event) && c.Event.Deadline == 0 && !c.Event.Notifies && c.From <= c.Event.Time &&
 			c.To-c.From > cmp.Or(c.Event.Lease, c.Header.Lease) && c.heldUntil()
 	},
+	cause.HeldUp: func(c claim) bool {
+		late := c.request.Arrived == 0 || c.request.Arrived > c.request.Sent+10*time.Millisecond
+		return won(c.Event) && c.request.Client == c.Event.Node && c.request.Sent < c.To && c.To <= c.Event.Time && late
+	},
+	cause.ContextEnded: func(c claim) bool {
+		return won(c.Event) && c.Event.ContextEnd != "" && c.log.PassesWithLiveContexts
+	},
 	cause.Token: func(c claim) bool { return won(c.Event) },
 	cause.LeaseRan: func(c claim) bool {
 		return len(c.request.Changes) > 0 && c.From <= c.request.Time && c.any(func(e *evidence.Entry) bool {

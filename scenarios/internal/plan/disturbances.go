@@ -131,6 +131,8 @@ var laterDisturbances = []disturbance{
 			sameInstant(s, at)
 		},
 	},
+	{name: "held-up", at: RequestStep, needs: only(jobWithTTL, afterGrant), apply: holdUp},
+	{name: "split", at: RequestStep, needs: only(firstRole, asksAllServers), apply: splitVotes},
 }
 
 func only(all ...precondition) []precondition { return all }
@@ -225,6 +227,20 @@ func firstRole(e *Enumeration, c StepCase) bool {
 
 func jobWithTTL(e *Enumeration, c StepCase) bool {
 	return e.Version > 2 && e.lock.IsJob() && c.Step.Leased
+}
+
+// afterGrant is true of a request between the grant and the work.
+func afterGrant(e *Enumeration, c StepCase) bool {
+	return e.Version > 5 && c.Step.Phase == BeforeWork && slices.ContainsFunc(e.Steps, func(grant Step) bool {
+		return grant.Role == c.Step.Role && grant.Lock == WritesLock && grant.Leased && grant.Begin < c.Step.Begin
+	})
+}
+
+// holdUp leaves a request without a reply until the lease is over. The rival comes whenever the actor begins its work.
+func holdUp(s *script, at *Step) {
+	s.inject("cut %s-server for %s silent %s", Actor, s.lease+s.lease/10, at.before())
+	s.cue = "in section of " + Actor
+	s.lasts(at, 2*s.outage) // TCP's next retransmission can take as long again
 }
 
 func isLock(e *Enumeration, _ StepCase) bool { return e.style.ends && !e.lock.IsJob() }

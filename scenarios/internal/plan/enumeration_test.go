@@ -40,6 +40,13 @@ func TestEveryDisturbanceMakesAFile(t *testing.T) {
 		entry := impl.Entry{Library: true, Backend: scenarios.RedisMachine, Guarantees: g}
 		writeCases(t, entry, &Survey{Version: SurveyVersion, Steps: []Step{work}}, met)
 	}
+	grant := Step{
+		Role: "winner", Name: "SET", Kind: RequestStep, Request: "request #1 of acquire #1", Lock: WritesLock, Leased: true,
+		Copies: []string{"request #2 of acquire #1", "request #3 of acquire #1"},
+	}
+	read := Step{Role: "winner", Name: "GET", Kind: RequestStep, Request: "request #4 of acquire #1", Leased: true, Begin: 1}
+	onThree := impl.Entry{Library: true, Backend: scenarios.RedisMachine, Guarantees: enumeratedJob}
+	writeCases(t, onThree, &Survey{Version: SurveyVersion, Steps: []Step{grant, read}}, met)
 	if len(met) != len(disturbances)+len(uses)+1 {
 		t.Errorf("the cases have the disturbances and uses %v", met)
 	}
@@ -47,7 +54,8 @@ func TestEveryDisturbanceMakesAFile(t *testing.T) {
 
 // writeCases expects each case to be a valid scenario with a name of its own, and notes its disturbance and its use.
 func writeCases(t *testing.T, entry impl.Entry, survey *Survey, met map[string]bool) {
-	s := WithSurvey(scenarios.Suite(entry, 1, time.Second)[0], entry.Guarantees, survey.String())
+	servers := 1 + len(survey.Steps[0].Copies)
+	s := WithSurvey(scenarios.Suite(entry, servers, time.Second)[0], entry.Guarantees, survey.String())
 	e, _ := NewEnumeration(s, entry.Guarantees)
 	names := map[string]bool{}
 	for i, c := range e.Cases() {

@@ -48,7 +48,7 @@ type Survey struct {
 }
 
 // SurveyVersion is that of new surveys.
-const SurveyVersion = 5
+const SurveyVersion = 6
 
 // Step is a point of the program at which a disturbance can meet it.
 type Step struct {

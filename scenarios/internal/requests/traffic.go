@@ -50,6 +50,7 @@ type exchange struct {
 	aside   bool // it names no lock key
 	arrived bool
 	blocked bool   // the server has made it wait
+	leases  bool   // it has set the TTL of a lock key
 	reply   uint64 // the number of the message that answers it; 0 = none yet
 }
 
@@ -78,8 +79,12 @@ func NewTraffic(now func() time.Duration, isServer func(machine string) bool) *T
 	}
 }
 
-// Leased notes that a machine has given a key a TTL, see history.Attempt.OwnKey.
-func (t *Traffic) Leased(machine, key string) {
+// Leased notes that a machine's request on a connection has given a lock key a TTL. See history.Attempt.OwnKey and
+// history.Traffic.Leasing.
+func (t *Traffic) Leased(conn uint64, machine, key string) {
+	for _, x := range t.pending[conn] {
+		x.leases = x.leases || x.executing()
+	}
 	if t.leased == nil {
 		t.leased = map[[2]string]bool{}
 	}
@@ -272,6 +277,16 @@ func (w *Watch) MostRepeats() (most int) {
 
 // Attempts lists the requests.
 func (w *Watch) Attempts() []history.Attempt { return attemptsOf(w.exchanges) }
+
+// Leasing lists those that have set the TTL of a lock key, and got their replies.
+func (w *Watch) Leasing() (attempts []history.Attempt) {
+	for _, x := range w.exchanges {
+		if x.leases && !x.failed() {
+			attempts = append(attempts, x.Attempt)
+		}
+	}
+	return attempts
+}
 
 // Earlier lists those from before the watch that have failed.
 func (w *Watch) Earlier() []history.Attempt {

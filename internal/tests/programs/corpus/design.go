@@ -12,6 +12,8 @@ type design struct {
 	lock func(bug string) picklock.Lock
 	// function takes the place of lock, for a job or a leader loop. It gives the entry a name.
 	function func(bug, name string) (impl.Entry, error)
+	// servers is the number of independent servers that function needs; 0 = one.
+	servers int
 	// builtin takes the place of lock, for a rule that applies only to built-in locks. It is a name such as redis/getset.
 	builtin string
 	// guest takes the place of lock, for a design in Python, Node or Java.

@@ -40,7 +40,7 @@ func (r row) lock(t testing.TB, bug string) *testedLock {
 		return r.design.guest.lock(t, bug)
 	case r.design.function != nil:
 		l.entry, err = r.design.function(bug, r.lockName(bug))
-		l.lease = l.entry.Lease
+		l.servers, l.lease = r.design.servers, l.entry.Lease
 	default:
 		lock := r.design.lock(bug)
 		l.servers, l.lease = lock.Servers, lock.Lease
