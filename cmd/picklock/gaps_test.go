@@ -61,7 +61,7 @@ func (c *cutCampaign) budget(seeds int) {
 func (c *cutCampaign) idle() *scenarios.Scenario {
 	file := filepath.Join(c.t.TempDir(), "idle.yaml")
 	write(c.t, file, "name: idle\nseeds: 2\nclients: 2\nprogram: {others: ["+c.subject.call+"]}\n"+
-		"faults: crash c1 on c1 after GETSET\nheal: 1s\nuntil: 3s\n")
+		"faults: maybe 1/1 crash c1 on c1 after GETSET\nheal: 1s\nuntil: 3s\n")
 	s, err := c.lock.Load(file)
 	if err != nil {
 		c.t.Fatal(err)
