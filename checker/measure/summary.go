@@ -50,7 +50,7 @@ type Summary struct {
 	Busy time.Duration `json:"busy,omitzero"`
 	// Steady says that these are the figures of Run.SteadyState.
 	Steady bool `json:"steady,omitzero"`
-	// NoGrant says that nobody got the lock in the whole run. Error is then the first one of a client, if it had any.
+	// NoGrant says that nobody got the lock in the whole run. Error is then the lock's first one, if it had any.
 	NoGrant bool   `json:"no_grant,omitzero"`
 	Error   string `json:"error,omitempty"`
 	// Window is nil unless Steady is set.
@@ -131,13 +131,13 @@ func (r *Run) summaryOf(from, to time.Duration) *Summary {
 	return s
 }
 
-// grantsNothing reports whether no acquire succeeded and no loop led, and then has the first error of a client.
+// grantsNothing reports whether no acquire succeeded and no loop led, and then has the first error of the lock.
 func (r *Run) grantsNothing() (nothing bool, firstError string) {
 	for i := range r.Events {
 		switch e := &r.Events[i]; {
 		case e.F == history.Duty || e.Type == history.OK && (e.F == history.Acquire || e.F == history.TryAcquire):
 			return false, ""
-		case e.ByClient():
+		case e.ByClient() || e.F == history.Abort || e.F == history.Unsupported:
 			firstError = cmp.Or(firstError, e.Error)
 		}
 	}

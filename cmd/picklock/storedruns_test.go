@@ -220,8 +220,8 @@ var storedCommands = []struct {
 	{"277a72d", "run gate.yaml --seeds 1-3 --pinned run", 0, `^5 passed`},
 	{"277a72d", "merge out --baseline baseline.yaml", 0, `8 of 8 known violations occurred`},
 	{"277a72d", "run --resume --out out --baseline baseline.yaml", 0, `^40 seeds, `},
-	// The row violates the property errors, which its allow list could not name yet.
-	{"277a72d", "run archive/shared-random.yaml --impl redis/setnx-px", 0, `^1 passed`},
+	// The row violates the property errors, which its allow list does not name.
+	{"277a72d", "run archive/shared-random.yaml --impl redis/setnx-px --shrink-budget 0s", 3, `^An unprovoked error`},
 	{"277a72d", "plot run --kind wait --out plots", 0, `^wait: `},
 	{"f77446a", "run --resume --out out", anyResult, `the results of 40 seeds are kept in out.campaign.previous-1$`},
 	{"f77446a", "replay run --shrink --shrink-runs 5 --out small", 1, `^shrunk from `},
