@@ -162,9 +162,12 @@ type findings struct {
 	excused bool
 }
 
+// hasRoom reports whether another violation of key would be listed.
+func (f *findings) hasRoom(key string) bool { return f.perKey[key] < f.cap }
+
 // full reports whether there is no room for another violation of key, and then counts it.
 func (f *findings) full(key string) bool {
-	if f.perKey[key] < f.cap {
+	if f.hasRoom(key) {
 		return false
 	}
 	f.found++

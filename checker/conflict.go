@@ -2,7 +2,6 @@ package checker
 
 import (
 	"fmt"
-	"iter"
 	"math"
 	"math/bits"
 	"slices"
@@ -40,14 +39,22 @@ func (a access) like(b access) bool {
 // admits is the conflict rule: a hold may begin if its rivals leave it enough permits. A mutex has one key, one permit
 // and no readers.
 func (tl *Timeline) admits(a access, holders []*claim) bool {
-	free := tl.permits()
+	taken := 0
 	for _, c := range holders {
-		if a.rivals(c.access) {
-			free -= 1 + int(c.extra)
-		}
+		taken += a.takenBy(c.access)
 	}
-	return free > int(a.extra)
+	return tl.leavesRoom(a, taken)
 }
+
+// takenBy is how many permits another hold takes away.
+func (a access) takenBy(b access) int {
+	if !a.rivals(b) {
+		return 0
+	}
+	return 1 + int(b.extra)
+}
+
+func (tl *Timeline) leavesRoom(a access, taken int) bool { return tl.permits()-taken > int(a.extra) }
 
 func (tl *Timeline) permits() int { return max(tl.Header.Permits, 1) }
 
@@ -110,50 +117,11 @@ func (tl *Timeline) access(process int, keys string, read bool, permits int) acc
 	return a
 }
 
-// entries yields each claim that lasted, with those that were open when it began. These are few.
-func entries(claims []claim) iter.Seq2[*claim, []*claim] {
-	return func(yield func(*claim, []*claim) bool) {
-		var active []*claim
-		for i := range claims {
-			c := &claims[i]
-			if c.empty() {
-				continue
-			}
-			active = slices.DeleteFunc(active, func(o *claim) bool { return o.over(c.start.time) })
-			if !yield(c, active) {
-				return
-			}
-			active = append(active, c)
-		}
-	}
-}
-
-// conflicts yields each claim that began against the rule, with its rivals in the order of their starts.
-func (tl *Timeline) conflicts(claims []claim) iter.Seq2[*claim, []*claim] {
-	return func(yield func(*claim, []*claim) bool) {
-		for c, active := range entries(claims) {
-			if !tl.admits(c.access, active) &&
-				!yield(c, slices.DeleteFunc(slices.Clone(active), func(o *claim) bool { return !c.rivals(o.access) })) {
-				return
-			}
-		}
-	}
-}
-
-// conflictEnd is when a claim, or enough of its rivals, had ended.
-func (tl *Timeline) conflictEnd(c *claim, rivals []*claim) instant {
-	left := slices.SortedStableFunc(slices.Values(rivals), func(x, y *claim) int { return x.end.compare(y.end) })
-	for !tl.admits(c.access, left[1:]) {
-		left = left[1:]
-	}
-	return earlier(c.end, left[0].end)
-}
-
 // readersAlone reports whether all holds were those of readers, one after the other.
 func (tl *Timeline) readersAlone() bool {
 	for _, log := range tl.locks {
-		for c, active := range entries(log.claims) {
-			if !c.read || len(active) > 0 {
+		for c, open := range tl.entries(log.claims) {
+			if !c.read || !open.isEmpty() {
 				return false
 			}
 		}
@@ -183,8 +151,8 @@ func (tl *Timeline) Overlaps(lock string) (all []Overlap) {
 	if !known {
 		return nil
 	}
-	for c, rivals := range tl.conflicts(tl.locks[k].claims) {
-		to := tl.conflictEnd(c, rivals).time
+	for c, open := range tl.conflicts(tl.locks[k].claims) {
+		to := open.conflictEnd(c).time
 		if last := len(all) - 1; last >= 0 && c.start.time <= all[last].To {
 			all[last].To = max(all[last].To, to)
 		} else {
@@ -192,6 +160,21 @@ func (tl *Timeline) Overlaps(lock string) (all []Overlap) {
 		}
 	}
 	return all
+}
+
+// MostHolders is the largest number of simultaneous holds of one key during an overlap; 0 if there was none.
+func (tl *Timeline) MostHolders() (most int) {
+	for _, log := range tl.locks {
+		for c, open := range tl.conflicts(log.claims) {
+			for key := range max(len(tl.keys), 1) {
+				hasKey := func(a access) bool { return a.keys&(1<<key) != 0 }
+				if hasKey(c.access) {
+					most = max(most, 1+open.count(hasKey))
+				}
+			}
+		}
+	}
+	return most
 }
 
 // undefined says why a property has no meaning for this kind of lock; "" if it has.

@@ -41,8 +41,8 @@ func (tl *Timeline) excluded() Verdict {
 	for _, log := range tl.locks {
 		n, h := countHolds(log.claims)
 		claims, handovers = claims+n, handovers+h
-		for c, active := range entries(log.claims) {
-			if full = full || !tl.admits(c.access, append(active, c)); full {
+		for c, open := range tl.entries(log.claims) {
+			if full = full || !tl.leavesRoom(c.access, open.permitsTaken(c)+c.takenBy(c.access)); full {
 				break
 			}
 		}
@@ -115,23 +115,29 @@ func (c *claim) over(at time.Duration) bool { return c.ending != EndsNot && c.en
 // sweep describes the overlaps among the claims of one lock, and reports whether there is one.
 func (tl *Timeline) sweep(log *lockLog, f *findings) (found bool) {
 	var covered instant // up to here too many held, as far as the sweep has come
-	for c, rivals := range tl.conflicts(log.claims) {
+	for c, open := range tl.conflicts(log.claims) {
 		found = true
-		end := tl.conflictEnd(c, rivals)
+		end := open.conflictEnd(c)
 		f.longest = max(f.longest, end.time-c.start.time)
 		if from := later(c.start, covered); from.before(end) {
 			f.sum += end.time - from.time
 			covered = end
 		}
-		tl.describeConflict(log, c, rivals, f)
+		switch {
+		case f.hasRoom(log.key):
+			tl.describeConflict(log, c, open.rivalsOf(c), end, f)
+		case tl.permits() > 1:
+			f.found++
+		default:
+			f.found += open.count(c.rivals)
+		}
 	}
 	return found
 }
 
-// describeConflict describes a claim that began while its rivals held the lock.
-func (tl *Timeline) describeConflict(log *lockLog, c *claim, rivals []*claim, f *findings) {
+// describeConflict describes a claim that began while its rivals held the lock, in a conflict with this end.
+func (tl *Timeline) describeConflict(log *lockLog, c *claim, rivals []*claim, end instant, f *findings) {
 	if tl.permits() > 1 {
-		end := tl.conflictEnd(c, rivals)
 		tl.excess(log, append(rivals, c), end, f)
 		return
 	}

@@ -16,10 +16,10 @@ func (tl *Timeline) observedLinearizability(f *findings) Verdict {
 	grants := 0
 	decided := tl.decideHolds(func(log *lockLog) bool {
 		grants += len(log.claims)
-		for next, rivals := range tl.conflicts(log.claims) {
+		for next, open := range tl.conflicts(log.claims) {
 			o := &tl.operations[next.acquire]
 			events, clients := []int{o.call, o.ret}, []int{next.client}
-			for _, c := range rivals {
+			for _, c := range open.rivalsOf(next) {
 				events, clients = append(events, tl.operations[c.acquire].ret), append(clients, c.client)
 			}
 			f.add(Violation{Kind: KindIllegalAcquire, Key: log.key, From: next.start.time, To: next.start.time}, events,
@@ -48,10 +48,11 @@ func (tl *Timeline) observedLinearizability(f *findings) Verdict {
 func (tl *Timeline) releasesBeforeOverlaps(
 	log *lockLog, visit func(held, next *claim, release *operation, request int),
 ) {
-	if !tl.IsMutex() { // releases of other holders are in order then
+	if !tl.IsMutex() || len(tl.requests) == 0 { // without a mutex, releases of other holders are in order
 		return
 	}
-	for next, rivals := range tl.conflicts(log.claims) {
+	for next, open := range tl.conflicts(log.claims) {
+		rivals := open.rivalsOf(next)
 		held := rivals[0]
 		if !tl.Header.Excuses() { // earlier holders may work on long after their lease
 			held = rivals[len(rivals)-1]

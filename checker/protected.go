@@ -27,9 +27,9 @@ func (tl *Timeline) protect(log *lockLog) {
 		return
 	}
 	contests, contestedUntil := make(map[*claim][]time.Duration), make(map[*claim]time.Duration)
-	for next, holders := range tl.conflicts(log.holds) {
-		end := tl.conflictEnd(next, holders).time
-		for _, c := range append(holders, next) {
+	for next, open := range tl.conflicts(log.holds) {
+		end := open.conflictEnd(next).time
+		for _, c := range append(open.rivalsOf(next), next) {
 			contests[c] = append(contests[c], next.start.time)
 			contestedUntil[c] = max(contestedUntil[c], min(c.end.time, end))
 		}
@@ -71,9 +71,10 @@ func (tl *Timeline) protect(log *lockLog) {
 
 // countExempted counts the overlaps of holds that begin in a window.
 func (tl *Timeline) countExempted(log *lockLog, windows map[*claim][]window) {
-	for next, holders := range tl.conflicts(log.holds) {
+	for next, open := range tl.conflicts(log.holds) {
+		rivals := open.rivalsOf(next)
 		var row *exemption
-		for _, c := range append(holders, next) {
+		for _, c := range append(rivals, next) {
 			for _, w := range windows[c] {
 				if row == nil && w.from.before(next.start) && !w.to.before(next.start) {
 					row = w.row
@@ -81,8 +82,8 @@ func (tl *Timeline) countExempted(log *lockLog, windows map[*claim][]window) {
 			}
 		}
 		if row != nil {
-			rivals := slices.Clone(holders)
-			tl.exempted.add(row, func(f *findings) { tl.describeConflict(log, next, rivals, f) })
+			end := open.conflictEnd(next)
+			tl.exempted.add(row, func(f *findings) { tl.describeConflict(log, next, rivals, end, f) })
 		}
 	}
 }

@@ -82,8 +82,8 @@ func (tl *Timeline) abandoned(log *lockLog, f *findings) {
 	if !tl.Header.Opaque {
 		return
 	}
-	for next, holders := range tl.conflicts(log.claims) {
-		for _, c := range holders {
+	for next, open := range tl.conflicts(log.claims) {
+		for _, c := range open.rivalsOf(next) {
 			r := tl.relianceOn(c, nil)
 			if r.learns != neverTold || overdueAmong(next.start.time, c) != nil { // a fault kept that one from renewing
 				continue
