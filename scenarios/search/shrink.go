@@ -100,9 +100,8 @@ func (s *Shrink) Run(t *testing.T) (*Shrunk, error) {
 	if err := r.begin(first); err != nil {
 		return nil, err
 	}
-	before := r.size
 	r.search()
-	return r.result(before)
+	return r.result()
 }
 
 // leastLasting is how long a violation still lasts when it has been shrunk, if it lasted so long before: one that lasts
@@ -115,6 +114,7 @@ type shrinking struct {
 	t      *testing.T
 	best   *candidate // the smallest that shows what is wanted
 	size   Size       // of best
+	before Size       // of the run as it was
 	tried  map[string]bool
 	shown  []mechanism.Finding // by the run as it was
 	runs   int
@@ -127,6 +127,8 @@ type shrinking struct {
 	involved *focusing
 	// violators are the machines that the first violation names.
 	violators []string
+	// violationEnd is when that violation ends.
+	violationEnd time.Duration
 
 	interrupted bool
 }
@@ -155,9 +157,10 @@ func (r *shrinking) begin(first *candidate) error {
 	if outcome.Timeline.Header.Opaque {
 		r.involved = involvedIn(first, outcome, choice.Violation)
 	}
-	r.violators = choice.Violation.Nodes
+	r.violators, r.violationEnd = choice.Violation.Nodes, choice.Violation.To
 	r.shown, r.leaks = outcome.Mechanisms, len(outcome.Leaks) > 0
 	r.size = first.size(outcome)
+	r.before = r.size
 	return nil
 }
 
@@ -173,30 +176,37 @@ func (r *shrinking) sameCause(outcome *runner.Outcome) bool {
 	}))
 }
 
-// try runs a candidate and takes it over if it shows the target. A candidate that was tried before is not run again.
+// try runs a candidate and takes it over if it shows the target.
 func (r *shrinking) try(c *candidate) bool {
-	if c == nil || r.enough() {
-		return false
-	}
-	c.Scenario.Conditions = plan.Present(c.Scenario, c.Plan) // or the plan stage would put back what was dropped
-	key := c.key()
-	if r.tried[key] {
-		return false
-	}
-	r.tried[key] = true
-	outcome := r.run(c)
+	outcome := r.showing(c)
 	if outcome == nil {
 		return false
 	}
-	if !r.sameCause(outcome) {
-		return false
-	}
+	c, outcome = r.shortened(c, outcome)
 	size := c.size(outcome)
-	if size.Operations > mostGrowth*r.size.Operations || r.pollsMore(c, outcome) || !r.sameDefect(c) {
+	if size.Operations > r.mostOperations(c, size) || r.pollsMore(c, outcome) || !r.sameDefect(c) {
 		return false
 	}
 	r.best, r.size, c.events = c, size, outcome.Events
 	return true
+}
+
+// showing returns the run of a candidate if that shows the target. A candidate that was tried before is not run again.
+func (r *shrinking) showing(c *candidate) *runner.Outcome {
+	if c == nil || r.enough() {
+		return nil
+	}
+	c.Scenario.Conditions = plan.Present(c.Scenario, c.Plan) // or the plan stage would put back what was dropped
+	key := c.key()
+	if r.tried[key] {
+		return nil
+	}
+	r.tried[key] = true
+	outcome := r.run(c)
+	if outcome == nil || !r.sameCause(outcome) {
+		return nil
+	}
+	return outcome
 }
 
 // pollsMore reports whether other times make a user-supplied lock send a tenth more. Its clients then ask too early,
@@ -226,10 +236,6 @@ func (r *shrinking) named() runner.Wanted {
 	w.Defect = r.defect
 	return w
 }
-
-// mostGrowth is how many times more operations a run may have once something is left out. Without its pauses, a program
-// whose lock fails at once would ask ten thousand times.
-const mostGrowth = 2
 
 // run runs a candidate; nil when it does not make a run.
 func (r *shrinking) run(c *candidate) *runner.Outcome {
@@ -274,8 +280,13 @@ func (r *shrinking) tryAny(c *candidate) bool {
 
 // search applies every pass until none of them finds anything more.
 func (r *shrinking) search() {
-	r.focus()
+	whole := r.best
+	r.focus() // an excerpt ends at the violation too
+	if r.best == whole {
+		r.try(whole.cutAt(r.violationEnd))
+	}
 	r.dropCrowd()
+	r.advanceFaults()
 	r.repeat(r.dropConditions, r.dropFaults, r.dropClients, r.dropRounds, r.dropSteps)
 	r.dropOversleep()
 	r.settle()
@@ -304,7 +315,7 @@ func (r *shrinking) repeat(passes ...func()) {
 }
 
 // result runs the smallest candidate once more, as the file that it is going to be.
-func (r *shrinking) result(before Size) (*Shrunk, error) {
+func (r *shrinking) result() (*Shrunk, error) {
 	setup := r.best.Setup
 	setup.Scenario = r.best.file()
 	setup.Trace = sim.Full
@@ -321,7 +332,7 @@ func (r *shrinking) result(before Size) (*Shrunk, error) {
 		r.expect(setup.Scenario, choice)
 	}
 	return &Shrunk{
-		Setup: setup, Outcome: outcome, Choice: choice, Before: before, After: r.best.size(outcome), Runs: r.runs,
+		Setup: setup, Outcome: outcome, Choice: choice, Before: r.before, After: r.best.size(outcome), Runs: r.runs,
 		Complete: !r.over, Interrupted: r.interrupted,
 	}, nil
 }

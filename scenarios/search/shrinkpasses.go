@@ -168,12 +168,11 @@ func (c *candidate) rename(from, to string) *candidate {
 
 // dropRounds lets programs run less often.
 func (r *shrinking) dropRounds() {
-	const most = 10
 	for _, name := range scenarios.ProgramNames(r.best.Scenario.Programs) {
 		p := r.best.Scenario.Programs[name]
 		limit := p.Rounds
-		if limit == 0 || limit > most {
-			limit = most + 1
+		if limit == 0 || limit > mostRounds {
+			limit = mostRounds + 1
 		}
 		for rounds := 1; rounds < limit; rounds++ {
 			c := r.best.clone()
