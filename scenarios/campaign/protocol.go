@@ -14,6 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/explain/severity"
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/base/heap"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -134,8 +135,10 @@ type Worker struct {
 // and each look at the stacks of all goroutines takes longer.
 const mostLeft = 500
 
-// NewWorker returns a worker that reads tasks from in and writes results to out.
+// NewWorker returns a worker that reads tasks from in and writes results to out. It sets the pace of this
+// process's garbage collector.
 func NewWorker(in io.Reader, out io.Writer) *Worker {
+	heap.Pace()
 	return &Worker{tasks: json.NewDecoder(in), results: json.NewEncoder(out), performer: newPerformer()}
 }
 

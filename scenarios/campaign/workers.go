@@ -41,15 +41,8 @@ func (w Workers) local(most int) Workers {
 	return w
 }
 
-// WorkerEnvironment is the environment of a worker: it has one processor. Worlds are small and short, so that it is
-// cheaper to let some of them pass before any garbage is collected.
-func WorkerEnvironment() []string {
-	environment := append(os.Environ(), "GOMAXPROCS=1")
-	if os.Getenv("GOGC") == "" {
-		environment = append(environment, "GOGC=400")
-	}
-	return environment
-}
+// WorkerEnvironment is the environment of a worker: it has one processor.
+func WorkerEnvironment() []string { return append(os.Environ(), "GOMAXPROCS=1") }
 
 // run has the workers perform what next offers and hands every answer to absorb, both from the calling goroutine. next
 // is asked again after each answer, since answers can lead to new tasks; when it has none and no answer is missing, run

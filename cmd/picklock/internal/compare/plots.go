@@ -2,10 +2,7 @@ package compare
 
 import (
 	"cmp"
-	"context"
 	"fmt"
-	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"slices"
@@ -35,7 +32,6 @@ const plotSeeds = 3
 type experiment struct {
 	scenario, clients string
 	grants            int // see campaign.Sweep
-	crowded           bool
 	plots             []plot
 }
 
@@ -53,13 +49,13 @@ const overloadNote = "Throughput rises with the clients until the lock is always
 	"whoever asks next. The rate of one that has a violation can include grants that it should have refused."
 
 var experiments = []experiment{
-	{"contention", "2,4,8,16", measure.FairnessGrants, false, []plot{
+	{"contention", "2,4,8,16", measure.FairnessGrants, []plot{
 		{kind: "throughput", title: "Throughput under contention", scale: chart.Linear},
 		{kind: "wait-p99", title: "Waiting under contention"},
 		{kind: "requests", title: "Server requests under contention"},
 		{kind: "jain", title: "Fairness under contention"},
 	}},
-	{"overload", "16,32,64,128", 0, true, []plot{
+	{"overload", "16,32,64,128", 0, []plot{
 		{kind: "throughput", title: "Overload: callers give up after 200 ms", scale: chart.Linear, note: overloadNote},
 	}},
 }
@@ -109,9 +105,6 @@ func (c *command) sweepOf(e experiment, t *comparison) (*campaign.Sweep, error) 
 		Variations: [][]scenarios.Variation{clients}, Seeds: scenarios.SeedsUpTo(plotSeeds), Grants: e.grants,
 		Workers: c.flags.Workers, Locks: c.flags.In.Locks, Transport: c.flags.Transport,
 	}
-	if e.crowded {
-		sweep.Workers = collectingSooner(sweep.Workers)
-	}
 	for _, r := range t.Rows {
 		if len(c.flags.Named) == 0 && !slices.Contains(plottedLocks, r.Lock.String()) {
 			continue
@@ -126,21 +119,6 @@ func (c *command) sweepOf(e experiment, t *comparison) (*campaign.Sweep, error) 
 		sweep.Entrants = append(sweep.Entrants, campaign.Entrant{Scenario: s, Implementation: r.Lock.Name})
 	}
 	return sweep, nil
-}
-
-// collectingSooner is for runs with many clients. A worker lets its heap grow to five times what is live, which suits
-// small worlds, and one world with 128 clients has 50 MB.
-func collectingSooner(workers campaign.Workers) campaign.Workers {
-	start := workers.Command
-	if start == nil || os.Getenv("GOGC") != "" {
-		return workers
-	}
-	workers.Command = func(ctx context.Context) *exec.Cmd {
-		command := start(ctx)
-		command.Env = append(command.Environ(), "GOGC=150")
-		return command
-	}
-	return workers
 }
 
 func perform(cmd *cobra.Command, name string, runs *campaign.Sweep) (*sweep.Totals, error) {
