@@ -3,6 +3,7 @@ package runner
 import (
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -57,6 +58,7 @@ func RecordZooKeeper(
 ) (*servers.Server, *Recording, error) {
 	r := newRecording(lock)
 	q := &queue{
+		makers:   &sync.Map{},
 		recorder: &r.recorder, lock: lock, owners: r.recorder.clients, sessions: map[int64]*client{}, mutex: true,
 	}
 	r.changed = func() { q.refresh(zookeeper.Executed{}, "expire", nil) }

@@ -3,6 +3,7 @@ package runner
 import (
 	"context"
 	"crypto/rand"
+	"encoding/hex"
 	"io"
 	"net"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/zklock"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 	"github.com/picklock-dev/picklock/scenarios/internal/session"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -159,26 +161,35 @@ func (zkSilence) Printf(string, ...any) {}
 // goes on in a process. Two clients that ask at the very same instant get theirs in either order.
 var guids struct{ busy sync.Mutex }
 
-// seedGUIDs makes the GUIDs of a run a function of its seed, until the returned function is called.
-func seedGUIDs(seed uint64) (restore func()) {
+// seedGUIDs makes the GUIDs of a run a function of its seed, until the returned function is called. It notes in
+// makers which thread has drawn each.
+func seedGUIDs(seed uint64, makers *sync.Map) (restore func()) {
 	guids.busy.Lock()
 	before := rand.Reader
-	rand.Reader = &lockedReader{reader: sim.NewStream(seed, "guids")}
+	rand.Reader = &lockedReader{reader: sim.NewStream(seed, "guids"), makers: makers}
 	return func() {
 		rand.Reader = before
 		guids.busy.Unlock()
 	}
 }
 
+const guidBytes = 16
+
 type lockedReader struct {
 	mutex  sync.Mutex
 	reader io.Reader
+	makers *sync.Map
 }
 
 func (r *lockedReader) Read(p []byte) (int, error) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	return r.reader.Read(p)
+	n, err := r.reader.Read(p)
+	call, isInCall := sim.Purpose().(*requests.Call)
+	if isInCall && n == guidBytes {
+		r.makers.Store(hex.EncodeToString(p[:n]), call.Thread)
+	}
+	return n, err
 }
 
 // zkConn is a connection of go-zookeeper to the ZooKeeper machine. It makes up for what would leave chance in a run:

@@ -25,7 +25,7 @@ type queue struct {
 	mutex    bool               // the first node is the only holder
 	owners   map[uint64]*client // by connection
 	sessions map[int64]*client
-	makers   sync.Map    // by the data of a node, the *requests.Thread that made it
+	makers   *sync.Map   // by the data or the GUID of a node, the *requests.Thread that made it
 	nodes    []queueNode // in order of creation
 	head     *queueNode
 	removals zookeeper.Removals // when nodes was last compared with the server
@@ -139,7 +139,7 @@ func (q *queue) follow(machine *zookeeper.Machine, e zookeeper.Executed) {
 }
 
 // thread finds which thread of a machine sent a request: they share a connection. Who removes a node is who made it.
-// Who made one is known by its data, or else by the request's call. Without either it is who waits first.
+// Who made one is known by makerOf, or else by the request's call. Without either it is who waits first.
 func (q *queue) thread(first *client, e zookeeper.Executed) *client {
 	if first == nil {
 		return nil
@@ -149,12 +149,8 @@ func (q *queue) thread(first *client, e zookeeper.Executed) *client {
 			return n.owner
 		}
 	}
-	if data, known := q.latest().Data(e.Created); known {
-		if maker, known := q.makers.Load(string(data)); known {
-			if c := q.recorder.threads[maker.(*requests.Thread).Process]; c.process == first.process {
-				return c
-			}
-		}
+	if maker := q.makerOf(e.Created); maker != nil && maker.process == first.process {
+		return maker
 	}
 	if request := q.recorder.executing; request.Sender != nil && request.Sender == request.Call && request.Place > 0 &&
 		q.recorder.history.Header.Opaque {
@@ -166,6 +162,24 @@ func (q *queue) thread(first *client, e zookeeper.Executed) *client {
 		}
 	}
 	return first
+}
+
+// makerOf finds the thread that chose the data of a node. The lock of go-zookeeper writes none, but has a GUID in the
+// name, as in _c_GUID-lock-0000000001.
+func (q *queue) makerOf(node string) *client {
+	data, exists := q.latest().Data(node)
+	if !exists {
+		return nil
+	}
+	mark := string(data)
+	if mark == "" && !q.recorder.history.Header.Opaque {
+		mark, _, _ = strings.Cut(strings.TrimPrefix(path.Base(node), "_c_"), "-")
+	}
+	maker, isKnown := q.makers.Load(mark)
+	if !isKnown {
+		return nil
+	}
+	return q.recorder.threads[maker.(*requests.Thread).Process]
 }
 
 // request records what was asked and answered, for whoever explains a violation.

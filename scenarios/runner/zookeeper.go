@@ -3,6 +3,7 @@ package runner
 import (
 	"cmp"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -24,9 +25,10 @@ type zooKeeper struct {
 	machines []*zookeeper.Machine
 	ensemble *zookeeper.Ensemble // nil = the machine is alone
 	queue    *queue
-	expired  []int64 // sessions
-	forced   bool    // a fault is being applied to the ensemble
-	usesTTLs bool    // a client has created a TTL node
+	makers   sync.Map // see queue
+	expired  []int64  // sessions
+	forced   bool     // a fault is being applied to the ensemble
+	usesTTLs bool     // a client has created a TTL node
 }
 
 // latest is the machine that has heard of everything.
@@ -37,13 +39,14 @@ func (z *zooKeeper) latest() *zookeeper.Machine {
 	return z.ensemble.Latest()
 }
 
-func (z *zooKeeper) prepare() (end func()) { return seedGUIDs(z.run.setup.Seed) }
+func (z *zooKeeper) prepare() (end func()) { return seedGUIDs(z.run.setup.Seed, &z.makers) }
 
 func (z *zooKeeper) build() {
 	r := z.run
 	z.queue = &queue{
 		recorder: r.recorder, latest: z.latest, lock: r.scenario.Lock, mutex: r.isMutex(),
 		owners: map[uint64]*client{}, sessions: map[int64]*client{}, recordsSessions: r.rules.recordsSessions,
+		makers: &z.makers,
 	}
 	if r.policy.ownKeys {
 		z.queue.application = watchNodes(z)
@@ -203,7 +206,7 @@ func (z *zooKeeper) connect(c *client, environment *impl.Environment, elder []*c
 		return nil, err
 	}
 	environment.ZooKeeper = orderedZooKeeper{
-		Conn: l.conn, replyTimeout: l.replies, process: c.process, makers: &z.queue.makers,
+		Conn: l.conn, replyTimeout: l.replies, process: c.process, makers: &z.makers,
 	}
 	environment.SessionEvents, environment.Dialed = l.events.Events(), l.dialed
 	environment.SessionTimeout = z.run.scenario.SessionTimeout
