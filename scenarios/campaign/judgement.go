@@ -183,8 +183,21 @@ func (j *judging) failures() {
 	if n := j.row.Unstable.Seeds; n > 0 {
 		first := j.row.Unstable.First[0].Seed
 		j.add(NotDeterministic, KindUnstable, one(first), "seed %d ran differently when it was run again%s; to show that "+
-			"again, it may need several tries, or the seeds before it in one worker", first, others(n))
+			"again, it may need several tries, or the seeds before it in one worker%s", first, others(n), j.knownInstability())
 	}
+}
+
+// knownInstability names the one source of nondeterminism that is left in a built-in lock, if the row can have it.
+func (j *judging) knownInstability() string {
+	s := j.row.Scenario
+	hasThreads := slices.ContainsFunc(scenarios.ProgramNames(s.Programs), func(name string) bool {
+		return strings.Contains(name, "/")
+	})
+	if j.row.Implementation != "zk/go-zookeeper" || !hasThreads {
+		return ""
+	}
+	return "; a known cause is that go-zookeeper wakes the threads of a machine in random order when their connection " +
+		"breaks during a create"
 }
 
 // others says how many more seeds there are of a kind.
