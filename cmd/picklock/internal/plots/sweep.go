@@ -101,7 +101,7 @@ func NewSweep(in *source.LockSource) *cobra.Command {
   picklock sweep dead-record --find R1 --vary latency=1ms,2ms --seeds 1-400
   picklock sweep renewal --vary 'pause c1 for ? at 1s=0s,500ms,1s,2s'
   picklock sweep --impl redis/pubsub --redis 127.0.0.1:6379 --width 85mm`,
-		Args: cobra.MaximumNArgs(1),
+		Args: cli.OptionalArgument("one scenario"),
 		RunE: s.run,
 	}
 	s.flags.Register(cmd, fmt.Sprintf("`seeds` of each combination (default 1-%d, or 1-%d for a steady state)", sweepSeeds,
