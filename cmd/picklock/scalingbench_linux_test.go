@@ -44,6 +44,15 @@ program:
   others: [wait 100ms..200ms, lock, work 1ms, unlock]
 until: 8s
 `
+	// The fault comes after many rounds.
+	lateScenario = `name: late
+lock: {name: job, lease: 200ms}
+clients: 3
+program:
+  others: [wait 2ms..20ms, lock for 2s, write, work 5ms..20ms, write, unlock, repeat]
+faults: pause holder for 500ms at SIZEs
+until: SIZE.5s
+`
 	raceScenario = `name: race
 lock: {name: job, lease: 200ms}
 clients: SIZE
@@ -68,15 +77,18 @@ func scalingCases() []scalingCase {
 	keys := func(n int) drawnHistory { return drawnHistory{clients: 5, keys: n, holds: 4 * n} }
 	lasting := func(n int) drawnHistory { return drawnHistory{clients: 5, keys: 1, holds: n} }
 	queue := func(n int) drawnHistory { return drawnHistory{clients: n, keys: 1, holds: 2 * n, overlaps: true} }
+	unreleased := func(n int) drawnHistory { return drawnHistory{clients: n, keys: 1, holds: n, neverReleases: true} }
 	return []scalingCase{
 		{name: "run/clients", usual: 16, command: run + "1", scenario: crowded},
 		{name: "run/time", usual: 5, command: run + "1", scenario: long},
 		{name: "run/seeds", usual: 10, command: run + "1-SIZE", scenario: short},
 		{name: "hunt/clients", usual: 30, command: race, scenario: raceScenario, status: 1},
+		{name: "hunt/time", usual: 2, command: "hunt s.yaml --impl redis/getset-classic", scenario: lateScenario, status: 1},
 		{name: "replay/time", usual: 5, before: run + "1" + saved, command: "replay saved/latest", scenario: long},
 		{name: "plot/time", usual: 5, before: run + "1" + saved, command: "plot saved/latest", scenario: long},
 		{name: "sweep/clients-redis", usual: 32, command: "sweep --impl redis/locker --seeds 1 --vary clients=SIZE"},
 		{name: "sweep/clients-zk", usual: 32, command: "sweep --impl zk/fair --seeds 1 --vary clients=SIZE"},
+		{name: "sweep/clients-herd", usual: 16, command: "sweep --impl zk/herd --seeds 1 --vary clients=SIZE"},
 		{
 			name: "sweep/clients-overlap", usual: 50, scenario: overstayScenario,
 			command: sweep + "redis/setnx-px --seeds 1-3 --vary clients=SIZE",
@@ -93,6 +105,8 @@ func scalingCases() []scalingCase {
 		{name: "check/time", usual: 5000, command: "check h.edn", history: lasting},
 		{name: "check/time-lease", usual: 2000, command: "check h.edn --lease 1s", history: lasting},
 		{name: "check/clients", usual: 100, command: "check h.edn", history: queue, status: 1},
+		{name: "check/unreleased", usual: 4000, command: "check h.edn", history: unreleased, status: 1},
+		{name: "check/unreleased-lease", usual: 4000, command: "check h.edn --lease 1s", history: unreleased, status: 1},
 		{name: "convert/time", usual: 5000, command: "convert h.edn --out h.jsonl", history: lasting},
 	}
 }
@@ -164,6 +178,7 @@ func (c scalingCase) cost(b *testing.B, program string, size int) (cost scalingC
 type drawnHistory struct {
 	clients, keys, holds int
 	overlaps             bool
+	neverReleases        bool
 }
 
 func (h drawnHistory) text() string {
@@ -173,6 +188,13 @@ func (h drawnHistory) text() string {
 		now += 1 + r.IntN(1_000_000)
 		fmt.Fprintf(&text, "{:process %d :type :%s :f :%s :key \"k%d\" :time %d}\n", hold%h.clients, result, f,
 			hold*h.keys/h.holds, now)
+	}
+	if h.neverReleases { // so nobody waits either
+		for hold := range h.holds {
+			add(hold, "invoke", "acquire")
+			add(hold, "ok", "acquire")
+		}
+		return text.String()
 	}
 	for hold := range h.clients {
 		add(hold, "invoke", "acquire")
