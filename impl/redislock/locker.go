@@ -35,8 +35,9 @@ var ErrGracePeriod = backend.ErrGracePeriod
 // Locker provides named locks on one Redis server, behind Sentinel, or on a Redis Cluster. The locks are fair, renewed,
 // fenced, and reentrant through the context. A Locker is safe for concurrent use; a program needs only one.
 //
-// A server may have lost keys when it has started, been promoted or evicted any key. A free lock is then not granted
-// for one lease, and TryAcquire returns ErrGracePeriod. On a server that keeps evicting, calls fail.
+// A server may have lost a holder's key when it has started, been promoted or replaced another, or by an eviction. A
+// free lock is then not granted for up to one lease, and TryAcquire returns ErrGracePeriod. Evictions of other keys cost
+// nothing, except in cluster mode: there a shard grants no free lock while it keeps evicting.
 //
 // A paused holder, or a former primary that goes on, can still let two holders overlap. Send the fencing token with
 // each write, and have the resource reject tokens below the highest that it has seen.
@@ -82,16 +83,17 @@ func WithReplicas(n int) Option { return func(c *config) { c.Replicas = n } }
 // It does not cover a failback to a former primary that has not been a replica in between, which Sentinel can cause.
 func WithGrace(grace time.Duration) Option { return func(c *config) { c.Grace = grace } }
 
-// WithoutRecoveryWait grants a free lock at once, even if the server has just started, been promoted or evicted keys.
-// Each of those can then admit a second holder. It is meant for tests with a new server. It does not affect WithGrace.
+// WithoutRecoveryWait grants a free lock at once, even if the server may just have lost its key. A restart, a
+// failover or an eviction can then admit a second holder. It is meant for tests with a new server. It does not affect
+// WithGrace.
 func WithoutRecoveryWait() Option { return func(c *config) { c.NoRecoveryWait = true } }
 
 // WithPrefix sets the prefix of all keys and channels, by default "picklock:". Only Lockers with the same prefix
 // exclude each other.
 func WithPrefix(prefix string) Option { return func(c *config) { c.Prefix = prefix } }
 
-// WithLogger reports failed renewals and releases, lost holds and retries as warnings. By default only one thing is
-// logged, once, through slog.Default: that the server refuses INFO, so that there is no recovery wait.
+// WithLogger reports failed renewals and releases, lost holds, waits and retries as warnings. Without it, slog.Default
+// gets one warning for each kind of refusal that no holder explains, and one if the server allows no recovery wait.
 func WithLogger(logger *slog.Logger) Option { return func(c *config) { c.options.Logger = logger } }
 
 // WithoutReentry makes a call that has the context of a hold wait like any other. Goroutines that share that context

@@ -150,11 +150,16 @@ func restartServer(server *realserver.Redis) {
 
 func (o *takeover) evict(policy string, keys ...any) bool {
 	return o.onOneServer(o.network.Redis("maxmemory-policy "+policy), func(server *realserver.Redis) {
-		server.Do("CONFIG", "SET", "maxmemory", 1)
-		exists := append([]any{"EXISTS"}, keys...)
-		realserver.Await(o.t, "the eviction", func() bool { return server.Do(exists...) == int64(0) })
-		server.Do("CONFIG", "SET", "maxmemory", 0)
+		evictAll(o.t, server, keys...)
 	})
+}
+
+// evictAll evicts what the server's policy allows, which must include the keys.
+func evictAll(t *testing.T, server *realserver.Redis, keys ...any) {
+	server.Do("CONFIG", "SET", "maxmemory", 1)
+	exists := append([]any{"EXISTS"}, keys...)
+	realserver.Await(t, "the eviction", func() bool { return server.Do(exists...) == int64(0) })
+	server.Do("CONFIG", "SET", "maxmemory", 0)
 }
 
 var takeovers = map[string]func(*takeover) (overlap bool){

@@ -3,8 +3,9 @@ package redislock
 import (
 	"context"
 	"errors"
+	"fmt"
 	"math/rand/v2"
-	"strings"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -23,9 +24,15 @@ func (*slowRelease) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.Pr
 	return next
 }
 
+// isRelease recognizes the release script by its number of arguments: the ID, a TTL, the tombstone and two more.
+func isRelease(cmd redis.Cmder) bool {
+	args := cmd.Args()
+	return len(args) > 3 && fmt.Sprint(args[2]) == strconv.Itoa(len(args)-3-5) && args[len(args)-2] == defaultPrefix
+}
+
 func (s *slowRelease) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
 	return func(ctx context.Context, cmd redis.Cmder) error {
-		if strings.Contains(cmd.String(), " "+defaultPrefix+" ") && s.armed.Swap(false) {
+		if isRelease(cmd) && s.armed.Swap(false) {
 			time.Sleep(3 * time.Second)
 			return errors.New("no reply")
 		}
@@ -159,10 +166,9 @@ func TestLateReplyDoesNotOvertakeTheRelease(t *testing.T) {
 	withLink(t, func(t *testing.T, l *link) {
 		var acquired, released atomic.Bool
 		locks := lockerWithSteps(l, func(cmd redis.Cmder, replied bool) {
-			isRelease := strings.Contains(cmd.String(), " "+defaultPrefix+" ")
-			if isRelease && !replied && released.CompareAndSwap(false, true) {
+			if isRelease(cmd) && !replied && released.CompareAndSwap(false, true) {
 				time.Sleep(time.Second)
-			} else if !isRelease && replied && acquired.CompareAndSwap(false, true) {
+			} else if !isRelease(cmd) && replied && acquired.CompareAndSwap(false, true) {
 				time.Sleep(4 * time.Second)
 			}
 		})
@@ -214,7 +220,7 @@ func TestHoldReleasedDuringATryIsARival(t *testing.T) {
 		locks = lockerWithSteps(l, func(cmd redis.Cmder, replied bool) {
 			switch {
 			case replied:
-			case strings.Contains(cmd.String(), " "+defaultPrefix+" "):
+			case isRelease(cmd):
 				time.Sleep(time.Millisecond)
 			case len(cmd.Args()) > 5 && nested.CompareAndSwap(false, true): // an attempt, and no lookup
 				defer nested.Store(false)
@@ -234,7 +240,7 @@ func TestLeftoversDoNotProlongARefusal(t *testing.T) {
 		var stalled atomic.Bool
 		var others atomic.Int64
 		locks := lockerWithSteps(l, func(cmd redis.Cmder, replied bool) {
-			if !strings.Contains(cmd.String(), " "+defaultPrefix+" ") {
+			if !isRelease(cmd) {
 				others.Add(1)
 			} else if !replied && stalled.Load() {
 				time.Sleep(time.Second)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -86,7 +85,7 @@ func TestFailedCallsLeaveBoundedMemory(t *testing.T) {
 func delayCleanups(client *redis.Client, delay time.Duration) *atomic.Int64 {
 	cleanups := new(atomic.Int64)
 	client.AddHook(stepHook{step: func(cmd redis.Cmder, replied bool) {
-		if !replied && strings.Contains(cmd.String(), " "+defaultPrefix+" ") {
+		if !replied && isRelease(cmd) {
 			cleanups.Add(1)
 			time.Sleep(delay)
 		}

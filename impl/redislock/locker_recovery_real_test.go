@@ -1,8 +1,12 @@
 package redislock
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"net"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -25,6 +29,138 @@ func TestRecoveryWaitKeepsOneHolderOnRealServers(t *testing.T) {
 				t.Error("two holders")
 			}
 		})
+	}
+}
+
+// The replacement has been up for a lease when the address moves to it.
+func TestReplacementOnRealServers(t *testing.T) {
+	long.ForRelease(t)
+	t.Parallel()
+	for name, config := range map[string][]string{
+		"standalone": nil, "cluster mode": {"cluster-enabled yes"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			network := realserver.NewNetwork(t)
+			old, next := network.Redis(config...), network.Redis(config...)
+			if config != nil {
+				takeAllSlots(t, old)
+				takeAllSlots(t, next)
+			}
+			time.Sleep(takeoverLease + 2*time.Second)
+			var target atomic.Pointer[realserver.Redis]
+			target.Store(old)
+			process := func(dial func(context.Context, string, string) (net.Conn, error)) *Locker {
+				options := redis.UniversalOptions{Addrs: []string{old.Addr}, Dialer: dial}
+				return newLocker(t, connect(t, options), WithLease(takeoverLease), withRecoveryWait)
+			}
+			rival := process(func(ctx context.Context, network, _ string) (net.Conn, error) {
+				return new(net.Dialer).DialContext(ctx, network, target.Load().Direct)
+			})
+			succeed(t, rival.Do(t.Context(), "other", noWork))
+			hold := mustAcquire(t, process(network.Node().Dial), "job")
+			defer func() { _ = hold.Release(within(t, 0)) }()
+			target.Store(next)
+			old.Kill()
+			second := mustAcquire(t, rival, "job")
+			if hold.Context().Err() == nil {
+				t.Error("two holders")
+			}
+			succeed(t, second.Release(t.Context()))
+		})
+	}
+}
+
+func takeAllSlots(t *testing.T, server *realserver.Redis) {
+	command := []any{"CLUSTER", "ADDSLOTS"}
+	for slot := range realserver.Slots {
+		command = append(command, slot)
+	}
+	server.Do(command...)
+	realserver.Await(t, "the slots", func() bool {
+		return strings.Contains(fmt.Sprint(server.Do("CLUSTER", "INFO")), "cluster_state:ok")
+	})
+}
+
+// A slot takes its keys along, so neither another shard nor a migration is a replacement.
+func TestHealthyClusterHasNoRecoveryWait(t *testing.T) {
+	long.ForRelease(t)
+	t.Parallel()
+	servers := realserver.NewNetwork(t).Cluster(time.Minute, realserver.Slots/3)
+	source, target := servers.Primaries[0], servers.AddShard(time.Minute)
+	time.Sleep(takeoverLease + 2*time.Second)
+	client := connect(t, redis.UniversalOptions{Addrs: servers.Addrs})
+	locks := newLocker(t, client, WithLease(takeoverLease), withRecoveryWait)
+	tryEachShard := func() {
+		for _, name := range []string{"b", "c", "a"} { // in the slots 3300, 7365 and 15495
+			hold, err := locks.TryAcquire(t.Context(), name)
+			succeed(t, err)
+			succeed(t, hold.Release(t.Context()))
+		}
+	}
+	tryEachShard()
+	source.Do("DEL", defaultPrefix+"{b}:token") // only an empty slot moves without MIGRATE
+	target.Do("CLUSTER", "SETSLOT", 3300, "IMPORTING", source.Do("CLUSTER", "MYID"))
+	for _, node := range []*realserver.Redis{target, source} {
+		node.Do("CLUSTER", "SETSLOT", 3300, "NODE", target.Do("CLUSTER", "MYID"))
+	}
+	tryEachShard()
+}
+
+// Two leases share the prefix. Under allkeys-lru the record is evicted with the holder's key.
+func TestEvictionsOnRealServers(t *testing.T) {
+	long.ForRelease(t)
+	t.Parallel()
+	for _, policy := range []string{"volatile-lru", "allkeys-lru"} {
+		t.Run(policy, func(t *testing.T) {
+			t.Parallel()
+			o := &takeover{t, realserver.NewNetwork(t), []Option{WithLease(takeoverLease), withRecoveryWait}}
+			server := o.network.Redis("maxmemory-policy " + policy)
+			hasty := newLocker(t, server.Admin, WithLease(time.Second), withRecoveryWait)
+			if o.onOneServer(server, func(*realserver.Redis) {
+				evictAll(t, server, jobKey)
+				if kept := server.Do("EXISTS", recordKey) == int64(1); kept != (policy == "volatile-lru") {
+					t.Errorf("the record is kept: %v", kept)
+				}
+				succeed(t, mustAcquire(t, hasty, "other").Release(t.Context()))
+			}) {
+				t.Error("two holders")
+			}
+
+			server.Do("CONFIG", "SET", "maxmemory", "5mb")
+			locks, page := o.locker(server, o.network.Node()), strings.Repeat("x", 100_000)
+			before := server.Info("evicted_keys")
+			for i := range 100 {
+				server.Do("SET", fmt.Sprint("page:", i), page, "EX", 3600)
+				hold, err := locks.TryAcquire(t.Context(), "job")
+				if err == nil {
+					succeed(t, hold.Release(t.Context()))
+				} else if policy == "volatile-lru" || !errors.Is(err, ErrGracePeriod) { // the record can be evicted again
+					t.Fatalf("try %d on a full cache: %v", i, err)
+				}
+			}
+			if server.Info("evicted_keys") == before {
+				t.Error("the cache is not full, so the test shows nothing")
+			}
+		})
+	}
+}
+
+// A full server that cannot evict refuses most writes, but must allow those that keep and end a hold.
+func TestHoldOutlastsAFullServer(t *testing.T) {
+	long.ForRelease(t)
+	t.Parallel()
+	server := realserver.NewNetwork(t).Redis()
+	hold := troubledHold(t, server.Admin, "job", withRecoveryWait)
+	recorded := server.Do("ZSCORE", recordKey, jobKey)
+	server.Do("CONFIG", "SET", "maxmemory", 1)
+	awaitRenewal(t, hold)
+	if server.Do("ZSCORE", recordKey, jobKey) == recorded {
+		t.Error("the renewal is not recorded")
+	}
+	succeed(t, hold.Release(t.Context()))
+	if members := server.Do("ZCARD", recordKey); members != int64(1) {
+		t.Errorf("the record has %v members, want only its header", members)
 	}
 }
 

@@ -12,11 +12,9 @@ import (
 	"time"
 
 	"github.com/alicebob/miniredis/v2/server"
-
-	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
-const recoveryKey = defaultPrefix + "recovery"
+const recoveryKey, recordKey = defaultPrefix + "recovery", defaultPrefix + "unreleased-holds"
 
 // withRecoveryWait restores the default that newLocker turns off.
 func withRecoveryWait(c *config) { c.NoRecoveryWait = false }
@@ -24,39 +22,62 @@ func withRecoveryWait(c *config) { c.NoRecoveryWait = false }
 // eventfulLink is a link whose server reports events in INFO. It begins old and healthy.
 type eventfulLink struct {
 	*link
-	started, history, evictions atomic.Int64
-	promoted, replica           atomic.Bool
+	runID, started, history, evictions atomic.Int64
+	promoted, replica, clusterMode     atomic.Bool
+}
+
+func newEventfulLink(l *link) *eventfulLink {
+	e := &eventfulLink{link: l}
+	succeed(l.t, l.client(0).Ping(l.t.Context()).Err()) // starts the server
+	l.Server().SetPreHook(func(peer *server.Peer, command string, _ ...string) bool {
+		if command == "INFO" {
+			peer.WriteBulk(e.info())
+		}
+		return command == "INFO"
+	})
+	return e
 }
 
 func withEventfulLink(t *testing.T, test func(*testing.T, *eventfulLink)) {
-	withLink(t, func(t *testing.T, l *link) {
-		e := &eventfulLink{link: l}
-		succeed(t, l.client(0).Ping(t.Context()).Err()) // starts the server
-		l.Server().SetPreHook(func(peer *server.Peer, command string, _ ...string) bool {
-			if command == "INFO" {
-				peer.WriteBulk(e.info())
-			}
-			return command == "INFO"
-		})
+	withLink(t, func(t *testing.T, l *link) { test(t, newEventfulLink(l)) })
+}
+
+// inEachMode runs a test on a server that keeps the record of holds, and on one that does not.
+func inEachMode(t *testing.T, test func(*testing.T, *eventfulLink)) {
+	t.Run("standalone", func(t *testing.T) { withEventfulLink(t, test) })
+	t.Run("cluster", func(t *testing.T) { inClusterMode(t, test) })
+}
+
+func inClusterMode(t *testing.T, test func(*testing.T, *eventfulLink)) {
+	withEventfulLink(t, func(t *testing.T, e *eventfulLink) {
+		e.clusterMode.Store(true)
 		test(t, e)
+		if e.Exists(recordKey) {
+			t.Error("a node of a Cluster keeps the record")
+		}
 	})
 }
 
 func (e *eventfulLink) info() string {
-	offset, role := -1, "master"
+	offset, role, mode := -1, "master", "standalone"
+	if e.clusterMode.Load() {
+		mode = "cluster"
+	}
 	if e.promoted.Load() {
 		offset = 1
 	}
 	if e.replica.Load() {
 		role = "slave"
 	}
-	return fmt.Sprintf("run_id:%040d\r\nuptime_in_seconds:%d\r\nevicted_keys:%d\r\nrole:%s\r\n"+
+	return fmt.Sprintf("redis_mode:%s\r\nrun_id:%012d%028d\r\nuptime_in_seconds:%d\r\nevicted_keys:%d\r\nrole:%s\r\n"+
 		"master_replid:%012d%028d\r\nsecond_repl_offset:%d\r\n",
-		e.started.Load(), time.Now().Unix()-e.started.Load(), e.evictions.Load(), role, e.history.Load(), 0, offset)
+		mode, e.runID.Load(), 0, time.Now().Unix()-e.started.Load(), e.evictions.Load(), role,
+		e.history.Load(), 0, offset)
 }
 
 func (e *eventfulLink) restart() {
 	e.started.Store(time.Now().Unix())
+	e.runID.Add(1)
 	e.history.Add(1)
 }
 
@@ -65,7 +86,13 @@ func (e *eventfulLink) promote() {
 	e.history.Add(1)
 }
 
-func (e *eventfulLink) evict() { e.evictions.Add(1) }
+// evict counts an eviction, and deletes the given keys.
+func (e *eventfulLink) evict(keys ...string) {
+	e.evictions.Add(1)
+	for _, key := range keys {
+		e.Del(key)
+	}
+}
 
 // process returns a Locker with default options and a link of its own.
 func (e *eventfulLink) process(options ...Option) (*Locker, *link) {
@@ -86,16 +113,17 @@ func (e *eventfulLink) tryOnce(name string) error {
 
 func onEachEvent(t *testing.T, test func(t *testing.T, e *eventfulLink, event func())) {
 	for name, event := range map[string]func(*eventfulLink){
-		"restart": (*eventfulLink).restart, "promotion": (*eventfulLink).promote, "eviction": (*eventfulLink).evict,
+		"restart": (*eventfulLink).restart, "promotion": (*eventfulLink).promote,
+		"eviction": func(e *eventfulLink) { e.evict(recordKey) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			withEventfulLink(t, func(t *testing.T, e *eventfulLink) { test(t, e, func() { event(e) }) })
+			inEachMode(t, func(t *testing.T, e *eventfulLink) { test(t, e, func() { event(e) }) })
 		})
 	}
 }
 
 func TestHealthyServerHasNoRecoveryWait(t *testing.T) {
-	withEventfulLink(t, func(t *testing.T, e *eventfulLink) {
+	inEachMode(t, func(t *testing.T, e *eventfulLink) {
 		locks, own := e.process()
 		wantWait(t, locks, "job", 0)
 		e.history.Add(1) // as after a backup
@@ -179,7 +207,7 @@ func TestWaitersKeepTheirOrderThroughARecoveryWait(t *testing.T) {
 
 // The key of the releasing call stands for one that the promoted replica should no longer have.
 func TestNoHandoffDuringARecoveryWait(t *testing.T) {
-	withEventfulLink(t, func(t *testing.T, e *eventfulLink) {
+	inEachMode(t, func(t *testing.T, e *eventfulLink) {
 		holder, _ := e.process()
 		waiter, _ := e.process()
 		hold := mustAcquire(t, holder, "job")
@@ -191,26 +219,34 @@ func TestNoHandoffDuringARecoveryWait(t *testing.T) {
 	})
 }
 
-func TestServerThatKeepsEvictingIsAnError(t *testing.T) {
-	withEventfulLink(t, func(t *testing.T, e *eventfulLink) {
+func TestWaiterOutlastsABurstOfEvictionsOnACluster(t *testing.T) {
+	inClusterMode(t, func(t *testing.T, e *eventfulLink) {
+		log := captureDefaultLog(t)
 		locks, _ := e.process()
-		evictFor := func(seconds int) {
+		for _, seconds := range []time.Duration{9, 9, 40} {
 			e.evict()
 			for i := range seconds {
-				time.AfterFunc(time.Duration(i)*time.Second+time.Second/2, e.evict)
+				time.AfterFunc(i*time.Second+time.Second/2, func() { e.evict() })
+			}
+			wantWait(t, locks, "job", seconds*time.Second+defaultLease)
+		}
+		succeed(t, locks.Close())
+		wantLog(t, log, "evicted no key for one lease")
+	})
+}
+
+func TestShortCallsOnAnEvictingClusterSayWhy(t *testing.T) {
+	inClusterMode(t, func(t *testing.T, e *eventfulLink) {
+		locks, _ := e.process()
+		e.evict()
+		for _, err := range []error{e.tryOnce("job"), locks.Do(within(t, time.Second/2), "job", noWork)} {
+			if !errors.Is(err, ErrGracePeriod) || !strings.Contains(err.Error(), "maxmemory-policy") {
+				t.Errorf("a short call gets %v", err)
 			}
 		}
-		for range 2 { // a wait that has ended separates two bursts
-			evictFor(9)
-			wantWait(t, locks, "job", 9*time.Second+defaultLease)
-		}
-		evictFor(30)
-		err := locks.Do(within(t, defaultLease+time.Second), "job", noWork)
-		if !errors.Is(err, goredis.ErrEvicting) || !strings.Contains(err.Error(), "maxmemory-policy") {
-			t.Errorf("a waiter gets %v", err)
-		}
 		time.Sleep(time.Hour)
-		if err := e.tryOnce("report"); !errors.Is(err, goredis.ErrEvicting) || errors.Is(err, ErrTaken) {
+		e.evict()
+		if err := e.tryOnce("report"); errors.Is(err, ErrTaken) || !strings.Contains(fmt.Sprint(err), "keeps evicting") {
 			t.Errorf("an hourly job gets %v", err)
 		}
 		time.Sleep(defaultLease)
@@ -218,30 +254,8 @@ func TestServerThatKeepsEvictingIsAnError(t *testing.T) {
 	})
 }
 
-// With allkeys-lru, the server also evicts what the Lockers have noted about its evictions.
-func TestShortCallsOnAnEvictingServerNameTheSetting(t *testing.T) {
-	withEventfulLink(t, func(t *testing.T, e *eventfulLink) {
-		locks, _ := e.process()
-		e.evict()
-		for i := range 30 {
-			time.AfterFunc(time.Duration(i)*time.Second+time.Second/4, func() {
-				e.evict()
-				e.Del(recoveryKey)
-			})
-		}
-		for _, err := range []error{e.tryOnce("job"), locks.Do(within(t, time.Second/2), "job", noWork)} {
-			if !errors.Is(err, ErrGracePeriod) || !strings.Contains(err.Error(), "maxmemory-policy") {
-				t.Errorf("a short call gets %v", err)
-			}
-		}
-		if err := locks.Do(within(t, 2*defaultLease), "job", noWork); !errors.Is(err, goredis.ErrEvicting) {
-			t.Errorf("a waiter gets %v", err)
-		}
-	})
-}
-
 func TestWaiterOutlastsAnIsolatedEviction(t *testing.T) {
-	withEventfulLink(t, func(t *testing.T, e *eventfulLink) {
+	inClusterMode(t, func(t *testing.T, e *eventfulLink) {
 		locks, _ := e.process()
 		e.evict()
 		if err := e.tryOnce("job"); !errors.Is(err, ErrGracePeriod) {
@@ -255,7 +269,7 @@ func TestWaiterOutlastsAnIsolatedEviction(t *testing.T) {
 
 // A replica is old and healthy, and has the replication ID of a primary that need not be.
 func TestReplicaDoesNotVouchForItsPrimary(t *testing.T) {
-	withEventfulLink(t, func(t *testing.T, e *eventfulLink) {
+	inEachMode(t, func(t *testing.T, e *eventfulLink) {
 		locks, _ := e.process()
 		e.replica.Store(true)
 		wantWait(t, locks, "job", 0) // unlike a real replica, this one accepts writes
@@ -266,7 +280,7 @@ func TestReplicaDoesNotVouchForItsPrimary(t *testing.T) {
 }
 
 func TestRecoveryRecordsAreBounded(t *testing.T) {
-	withEventfulLink(t, func(t *testing.T, e *eventfulLink) {
+	inClusterMode(t, func(t *testing.T, e *eventfulLink) {
 		e.HSet(recoveryKey, "servers", "1000", "gone", "0 1 0")
 		e.promote()
 		err := e.tryOnce("job")
@@ -276,17 +290,73 @@ func TestRecoveryRecordsAreBounded(t *testing.T) {
 	})
 }
 
+func captureDefaultLog(t *testing.T) *bytes.Buffer {
+	log, previous := new(bytes.Buffer), slog.Default()
+	t.Cleanup(func() { slog.SetDefault(previous) })
+	slog.SetDefault(slog.New(slog.NewTextHandler(log, nil)))
+	return log
+}
+
+// wantLog requires a log of one line. Close the Lockers first, since they log in the background.
+func wantLog(t *testing.T, log *bytes.Buffer, text string) {
+	t.Helper()
+	if strings.Count(log.String(), "\n") != 1 || !strings.Contains(log.String(), text) {
+		t.Errorf("want one line with %q, got:\n%s", text, log)
+	}
+}
+
 func TestServerWithoutInfoIsLoggedOnce(t *testing.T) {
-	var log bytes.Buffer
-	defer slog.SetDefault(slog.Default())
-	slog.SetDefault(slog.New(slog.NewTextHandler(&log, nil)))
-	withLink(t, func(t *testing.T, l *link) {
-		locks := newLocker(t, l.client(0), withRecoveryWait)
-		wantWait(t, locks, "job", 0)
-		wantWait(t, locks, "job", 0)
-		succeed(t, locks.Close())
-		if l.scripts.Load() != 4 || strings.Count(log.String(), "refuses INFO") != 1 {
-			t.Errorf("%d requests, and the log:\n%s", l.scripts.Load(), &log)
+	for want, info := range map[string]string{
+		"refuses INFO":             "", // as miniredis does
+		"field=second_repl_offset": "run_id:1\r\nuptime_in_seconds:1\r\nevicted_keys:0\r\nmaster_replid:2\r\n",
+		"field=master_replid":      "# Server\r\n",
+	} {
+		withLink(t, func(t *testing.T, l *link) {
+			log := captureDefaultLog(t)
+			succeed(t, l.client(0).Ping(t.Context()).Err()) // starts the server
+			l.Server().SetPreHook(func(peer *server.Peer, command string, _ ...string) bool {
+				answers := command == "INFO" && info != ""
+				if answers {
+					peer.WriteBulk(info)
+				}
+				return answers
+			})
+			locks := newLocker(t, l.client(0), withRecoveryWait)
+			mustAcquire(t, locks, "job")
+			l.FastForward(defaultLease) // as a user's test lets a key expire
+			wantWait(t, locks, "job", 0)
+			if l.scripts.Load() != 3 || l.Exists(recordKey) {
+				t.Errorf("%d requests have left %v", l.scripts.Load(), l.Keys())
+			}
+			succeed(t, locks.Close())
+			wantLog(t, log, want)
+		})
+	}
+}
+
+func TestRefusalsWithoutAHolderAreLoggedOnce(t *testing.T) {
+	onEachEvent(t, func(t *testing.T, e *eventfulLink, event func()) {
+		log := captureDefaultLog(t)
+		locks, _ := e.process()
+		for range 2 {
+			event()
+			wantWait(t, locks, "job", defaultLease)
 		}
+		succeed(t, locks.Close())
+		wantLog(t, log, "free locks wait")
+	})
+	withEventfulLink(t, func(t *testing.T, e *eventfulLink) {
+		log := captureDefaultLog(t)
+		locks, _ := e.process()
+		wantWait(t, locks, "job", 0)
+		e.Server().SetPreHook(func(peer *server.Peer, _ string, _ ...string) bool {
+			peer.WriteError("OOM command not allowed when used memory > 'maxmemory'.")
+			return true
+		})
+		for range 2 {
+			_ = locks.Do(within(t, time.Second), "job", noWork)
+		}
+		_ = locks.Close() // the cleanups are refused too
+		wantLog(t, log, "OOM")
 	})
 }

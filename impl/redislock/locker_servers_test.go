@@ -212,7 +212,8 @@ func TestLockerNeedsOnlyTheListedCommands(t *testing.T) {
 		return "user " + name + " on >secret ~picklock:* resetchannels " + lockerCommands + " " + rights
 	}
 	server := realserver.NewNetwork(t).Redis(user("listed", "&picklock:* +publish +subscribe"), user("mute", ""),
-		user("earlier", "-exists"), user("timeless", "-time"), user("uninformed", "-info"))
+		user("earlier", "-exists"), user("timeless", "-time"), user("uninformed", "-info"),
+		user("narrow", "resetkeys ~picklock:{* ~picklock:recovery"))
 	lockers := map[string]*Locker{}
 	for _, name := range []string{"listed", "mute", "earlier", "timeless"} {
 		options := redis.UniversalOptions{Addrs: []string{server.Direct}, Username: name, Password: "secret"}
@@ -225,7 +226,7 @@ func TestLockerNeedsOnlyTheListedCommands(t *testing.T) {
 	}
 
 	// The server is new, so a Locker with default options waits if it may read INFO.
-	for name, want := range map[string]error{"listed": ErrGracePeriod, "uninformed": nil} {
+	for name, want := range map[string]error{"listed": ErrGracePeriod, "narrow": ErrGracePeriod, "uninformed": nil} {
 		options := redis.UniversalOptions{Addrs: []string{server.Direct}, Username: name, Password: "secret"}
 		hold, err := newLocker(t, connect(t, options), patientLease, withRecoveryWait).TryAcquire(t.Context(), "d"+name)
 		if !errors.Is(err, want) {

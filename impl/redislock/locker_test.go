@@ -38,7 +38,7 @@ func mustAcquire(t *testing.T, locks *Locker, name string) impl.Hold {
 func queueAndCrash(t *testing.T, client *redis.Client, name string) (poll bool) {
 	keys := backend.Keys(defaultPrefix + "{" + name + "}")
 	reply, err := client.Eval(t.Context(), backend.AcquireScript, keys[:],
-		"crashed", 60000, 10000, 3000, 3000, 1, "off").Int64Slice()
+		"crashed", 60000, 10000, 3000, 3000, 1, defaultPrefix, "off").Int64Slice()
 	succeed(t, err)
 	return reply[2] == 1
 }
@@ -156,7 +156,7 @@ func TestLockerIsNotRevivedByALateAcquire(t *testing.T) {
 		keys := backend.Keys("picklock:{job}")
 		id, _, _ := strings.Cut(client.GetDel(t.Context(), "picklock:{job}").Val(), " ")
 		succeed(t, locks.Do(t.Context(), "job", noWork),
-			client.Eval(t.Context(), backend.AcquireScript, keys[:], id, 60000, 10000, 0, 0, 1, "off").Err())
+			client.Eval(t.Context(), backend.AcquireScript, keys[:], id, 60000, 10000, 0, 0, 1, defaultPrefix, "off").Err())
 		time.Sleep(defaultLease / 2)
 		if err := hold.Release(t.Context()); !errors.Is(err, ErrLost) || l.Exists("picklock:{job}") {
 			t.Errorf("got %v and the keys %v", err, l.Keys())

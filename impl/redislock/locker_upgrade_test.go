@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os/exec"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -25,8 +26,10 @@ type mixedFleet struct {
 }
 
 func newMixedFleet(t *testing.T, program, address string, replicas int) *mixedFleet {
-	client := connect(t, redis.UniversalOptions{Addrs: []string{address}, ReadTimeout: time.Minute})
-	locks := newLocker(t, client, patientLease, WithReplicas(replicas), withRecoveryWait)
+	options := redis.UniversalOptions{Addrs: []string{address}, ReadTimeout: time.Minute}
+	client := connect(t, options)
+	options.Username, options.Password = "locker", "secret"
+	locks := newLocker(t, connect(t, options), patientLease, WithReplicas(replicas), withRecoveryWait)
 	previous := exec.CommandContext(t.Context(), program, address, fmt.Sprint(replicas))
 	previous.Stderr = t.Output()
 	input, err := previous.StdinPipe()
@@ -74,6 +77,11 @@ func TestLockerRollingUpgrade(t *testing.T) {
 	long.ForChange(t)
 	servers := realserver.NewNetwork(t).Sentinel(time.Minute)
 	program := released.Build(t, "testdata/previous/main.go")
+	acl := []any{"ACL", "SETUSER", "locker", "on", ">secret"}
+	for rule := range strings.FieldsSeq("~picklock:* resetchannels &picklock:* +publish +subscribe " + lockerCommands) {
+		acl = append(acl, rule)
+	}
+	servers.Primary.Do(acl...)
 	for replicas := range 2 {
 		t.Run(fmt.Sprint("replicas=", replicas), func(t *testing.T) {
 			servers.Primary.Do("FLUSHALL")
@@ -106,6 +114,9 @@ func TestLockerRollingUpgrade(t *testing.T) {
 			if !slices.Contains(later, "old") || !slices.Contains(later, "new") {
 				t.Errorf("one release has starved: %v", later)
 			}
+			realserver.Await(t, "the record to have only its header", func() bool {
+				return servers.Primary.Do("ZCARD", recordKey) == int64(1)
+			})
 		})
 	}
 }

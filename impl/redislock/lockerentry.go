@@ -40,7 +40,7 @@ func newLockerHandle(env impl.Environment, settings impl.Settings) (impl.Lock, e
 	if err := knobs.Err(); err != nil {
 		return nil, err
 	}
-	runtime := locker.NewRuntime(env, locker.Options{})
+	runtime := locker.NewRuntime(env, locker.Options{Silent: true})
 	// Scenarios and their faults name the lock key itself.
 	b, err := backend.New(runtime, env, c, func(name string) string { return name })
 	if err != nil {

@@ -25,6 +25,7 @@ type Runtime struct {
 	options   Options
 	stop      context.CancelFunc
 	suspender suspender // nil if the Clock cannot tell
+	warned    sync.Map  // has each message that the default logger has got
 
 	mutex   sync.Mutex // never held across a wait
 	pending int
@@ -33,7 +34,8 @@ type Runtime struct {
 
 // Options are the options that both Lockers have.
 type Options struct {
-	Logger    *slog.Logger // nil for silence
+	Logger    *slog.Logger // nil for none; see WarnByDefault
+	Silent    bool         // the default logger gets nothing either
 	NoReentry bool
 }
 
@@ -48,9 +50,17 @@ func NewRuntime(env impl.Environment, options Options) *Runtime {
 // Warn logs in the background, so that a slow handler delays no renewal and may call the Locker.
 func (r *Runtime) Warn(message string, args ...any) { r.warn(r.options.Logger, message, args...) }
 
-// WarnAlways is Warn for a missing safeguard. Without a logger it uses the default one.
-func (r *Runtime) WarnAlways(message string) {
-	r.warn(cmp.Or(r.options.Logger, slog.Default()), message)
+// WarnByDefault is Warn for a missing safeguard, or a refusal that no holder explains. Without a logger, the default
+// one gets each message once.
+func (r *Runtime) WarnByDefault(message string, args ...any) {
+	logger := r.options.Logger
+	if logger == nil && !r.options.Silent {
+		_, repeated := r.warned.LoadOrStore(message, nil)
+		if !repeated {
+			logger = slog.Default()
+		}
+	}
+	r.warn(logger, message, args...)
 }
 
 func (r *Runtime) warn(logger *slog.Logger, message string, args ...any) {

@@ -42,7 +42,7 @@ type Backend struct {
 	renewals  *renewals
 	admission admission
 	leftovers *leftovers
-	recovery  recovery
+	servers   knownServers
 	grace
 
 	id        string
@@ -50,6 +50,8 @@ type Backend struct {
 	random    io.Reader // for the IDs of calls
 	serial    atomic.Int64
 	roundTrip atomic.Int64 // a slowly decaying maximum, in nanoseconds
+
+	loggedWait atomic.Pointer[time.Time] // when the latest recovery wait that was logged ends
 
 	cleanups, doubtfulCleanups atomic.Int64 // in progress; see cleanup.go
 
@@ -102,9 +104,10 @@ func New(r *locker.Runtime, env impl.Environment, c Config, lockKey func(string)
 	if c.Grace > 0 {
 		b.useLedger()
 	}
-	b.recovery.text = goredis.Millis(c.Lease)
+	b.servers.lease = goredis.Millis(c.Lease)
+	b.servers.text = b.servers.lease
 	if c.NoRecoveryWait || c.Grace > 0 {
-		b.recovery.turnOff()
+		b.servers.turnOff()
 	}
 	b.admission.client = c.Pool
 	b.wakeups = newWakeups(r, c.Prefix+id)

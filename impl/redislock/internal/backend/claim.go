@@ -34,8 +34,6 @@ type claim struct {
 	queued   bool          // an attempt may have left a place
 	refused  bool          // Redis has answered an attempt with a refusal
 
-	evictions evictionSeries
-
 	// unusedValue is that of the latest lock key with which the claim has failed to enter; see ledgerAcquireScript.
 	unusedValue string
 
@@ -92,22 +90,23 @@ type scriptReply struct {
 
 // send runs the acquire or release script. The client does not resend it after ctx has ended.
 func (c *claim) send(ctx context.Context, s *goredis.Script, args ...any) (scriptReply, error) {
-	command := append(make([]any, 0, len(c.head)+2+len(args)), c.head[:]...)
+	command := append(make([]any, 0, len(c.head)+3+len(args)), c.head[:]...)
 	if c.ledger != "" {
 		command[2] = "6"
 		command = slices.Insert(command, 8, any(c.ledger)) // after the five keys
 	}
 	server := goredis.ResendWatcher{Client: c.redis}
-	reply, err := s.Send(ctx, &server, append(append(command, args...), c.recovery.argument()))
+	reply, err := s.Send(ctx, &server, append(append(command, args...), c.prefixArg, c.servers.argument()))
 	if c.ledger != "" && goredis.Replied(err, "CROSSSLOT") {
 		err = goredis.ErrGraceOnCluster
 	}
-	reply, report := c.takeReport(reply)
+	reply, report := splitReport(reply)
+	c.noteReport(ctx, report)
 	return scriptReply{value: reply, report: report, resent: server.Resent, returned: true}, err
 }
 
-// attempt asks for the lock once, or twice if it finds that a recovery wait is over. A refusal is ErrTaken or
-// ErrGracePeriod, and with wait it keeps a place in the queue.
+// attempt asks for the lock once, and again if it has met a new server or a recovery wait is over. A refusal is ErrTaken
+// or ErrGracePeriod, and with wait it keeps a place in the queue.
 func (c *claim) attempt(ctx context.Context, wait bool) (*locker.Grant, position, error) {
 	reply, err := c.ask(ctx, wait)
 	if err != nil {
@@ -124,7 +123,10 @@ func (c *claim) attempt(ctx context.Context, wait bool) (*locker.Grant, position
 	c.took, c.refused = c.runtime.Clock.Since(c.sent), true
 	c.noteRoundTrip(c.took)
 	at := position{time.Duration(n[0]) * time.Millisecond, n[1], n[2] == 1}
-	if reply.report.server == "" || at.rank > 0 { // the first waiter keeps the time for the others
+	if reply.report.blocked == 0 || at.rank > 0 { // the first waiter keeps the time for the others
+		if reply.report.cause == unknownServer {
+			_ = c.meetServer(ctx, reply.report) // the refusal stands, and the next script reports the server again
+		}
 		return nil, at, locker.ErrTaken
 	}
 	at.ttl, err = c.recoveryRefusal(ctx, reply.report)
@@ -219,7 +221,13 @@ func (c *claim) runNow(ctx context.Context, s *goredis.Script, token int64, repl
 // renewal returns the command that gives the key a whole lease. It is sent in full, so it needs no second round trip on
 // a server that has just started or been promoted.
 func (c *claim) renewal(s *goredis.Script, token int64, done func(reply any, err error)) keyCommand {
-	return keyCommand{script: s.Source, key: c.key, ledger: c.ledger, value: c.value(token), ttl: c.leaseArg, done: done}
+	command := keyCommand{
+		script: s.Source, key: c.key, ledger: c.ledger, value: c.value(token), ttl: c.leaseArg, done: done,
+	}
+	if c.servers.keepRecord() {
+		command.script, command.record = recordingRenewal(s.Source), c.Prefix+recordSuffix
+	}
+	return command
 }
 
 // value is what the lock key contains while the claim has it.
@@ -250,15 +258,15 @@ func (c *claim) release(ctx context.Context) (gone bool, err error) {
 	if c.prompt() { // ctx ends only with the Locker, so this request needs no goroutine of its own
 		ctx, cancel := impl.WithTimeout(ctx, c.runtime.Clock, c.timeout)
 		defer cancel()
-		reply, err = c.send(ctx, c.scripts.release, c.prefixArg, tombstone)
+		reply, err = c.send(ctx, c.scripts.release, tombstone)
 	} else {
 		reply, err = call(ctx, c.Backend, func(ctx context.Context) (scriptReply, error) {
-			return c.send(ctx, c.scripts.release, c.prefixArg, tombstone)
+			return c.send(ctx, c.scripts.release, tombstone)
 		}, nil)
 	}
-	if reply.report.server != "" {
+	if reply.report.blocked > 0 {
 		// A Locker that gets all its holds by handoff would otherwise never learn that it may hand off too.
-		c.runtime.Go(func() { _, _, _ = c.recoveryLeft(c.runtime.Context, reply.report) })
+		c.runtime.Go(func() { _, _ = c.recoveryRefusal(c.runtime.Context, reply.report) })
 	}
 	return err == nil && reply.value == int64(0) && !reply.resent, err
 }

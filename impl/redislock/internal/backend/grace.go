@@ -70,7 +70,7 @@ func (c *claim) readEntry(reply any) error {
 		return nil
 	case status == formerHolder:
 		if begun {
-			c.runtime.Warn("lock waits for a former holder to stop", "lock", c.name, "grace", c.Grace)
+			c.runtime.WarnByDefault("lock waits for a former holder to stop", "lock", c.name, "grace", c.Grace)
 		}
 		return ErrGracePeriod
 	case status == infoForbidden:

@@ -88,7 +88,7 @@ var mutants = []mutant{
 	},
 	{
 		"own-grant-refused", "an acquire that is resent after a lost reply waits for its own key to expire",
-		patch("if mine then\n  redis.call('PEXPIRE'", "if false then\n  redis.call('PEXPIRE'"),
+		patch("if mine then\n  micros()", "if false then\n  micros()"),
 	},
 	{"no-cleanup", "a cancelled acquire leaves its key or its place behind", func(b *Backend) {
 		b.cleanUp = func(*claim) {}

@@ -21,6 +21,7 @@ import (
 type keyCommand struct {
 	script, key, value string
 	ledger             string // the second key; "" without a grace period
+	record             string // the key of the record of holds; "" if the server keeps none
 	ttl                any
 
 	done     func(reply any, err error)
@@ -30,6 +31,9 @@ type keyCommand struct {
 func (c keyCommand) args() []any {
 	if c.ledger != "" {
 		return []any{"EVAL", c.script, "2", c.key, c.ledger, c.value, c.ttl}
+	}
+	if c.record != "" {
+		return []any{"EVAL", c.script, "1", c.key, c.value, c.ttl, c.record}
 	}
 	return []any{"EVAL", c.script, "1", c.key, c.value, c.ttl}
 }
@@ -91,14 +95,18 @@ type pipelines struct {
 // maxRedirections lets a command pass from a replica to its primary, and on to the target of a migration.
 const maxRedirections = 2
 
+// library returns the adapter of the backend's go-redis client. Its Client is nil if the backend has another kind.
+func (b *Backend) library() goredis.Adapter {
+	if adapter, is := b.redis.(interface{ Library() goredis.Adapter }); is {
+		return adapter.Library()
+	}
+	return goredis.Adapter{}
+}
+
 // newPipelines returns nil unless the backend has one of go-redis's clients.
 func newPipelines(b *Backend) *pipelines {
-	adapter, is := b.redis.(interface{ Library() goredis.Adapter })
-	if !is {
-		return nil
-	}
 	p := &pipelines{
-		Adapter: adapter.Library(), runtime: b.runtime, timeout: b.timeout, waitTime: b.heartbeat,
+		Adapter: b.library(), runtime: b.runtime, timeout: b.timeout, waitTime: b.heartbeat,
 		spares: spares{open: map[string][]*spare{}},
 	}
 	p.cluster, _ = p.Client.(goredis.Cluster)

@@ -2,223 +2,172 @@ package backend
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
-// A server that has started, been promoted or evicted a key may have lost a lock key whose holder is still at work.
-// That holder stops within a lease, so a free lock is not granted for one lease. This is the recovery wait.
+// Redis can lose a lock key whose holder is still at work. That holder stops within a lease, so a free lock is not
+// granted until then. This is the recovery wait. recovery_scripts.go has its scripts.
 //
-// The acquire and release scripts read the server's state from INFO before they grant: its replication ID, which a
-// start and a promotion change, and its number of evictions. They grant if the Locker lists that state as safe, or if
-// the server is healthy: older than a lease, never promoted, and without an eviction. They report any state that is
-// not listed. The Locker lists a healthy one at once, and any other when it has lasted for a lease.
+// The scripts copy each lock key's expiry into the record of holds, and a release removes it. Say c1's key expires at
+// 12:00:10 and is evicted at 12:00:02. c2 finds the lock free but recorded, and waits until 12:00:10. The eviction of
+// any other key costs nothing.
 //
-// INFO does not say when a promotion or an eviction was. So the recovery script records when any Locker first saw it.
-// That is a request of its own, because on a Cluster its key is not in the slot of the lock.
+// A record that is missing or comes from another server may lack holds, so each caller waits for its own lease from the
+// time at which a script has found that. If the server was never promoted and has evicted nothing, the lease counts
+// from its start instead. A healthy server that has replaced another looks the same; servers.go recognizes it.
+//
+// Where the scripts cannot reach the record, they rely on the server's state in INFO: its replication ID, which a start
+// and a promotion change, and its number of evictions. They grant if the server is healthy, or if the Locker lists
+// that state as safe, which it does when the state has lasted for a lease. INFO does not say when a promotion or an
+// eviction was. So the recovery script, a request of its own, records when any Locker first saw it.
 
-// noRecoveryWait replaces the last argument of the scripts.
-const noRecoveryWait = "off"
+// cause is why a script has made a report, if there is more to it than a state that the Locker has not listed.
+type cause string
 
-// recoveryPrelude is part of the acquire and release scripts. Their last argument is "LEASE STATE STATE ... ".
-//
-// Each section of INFO costs as much as several commands, so only the necessary ones are read. A holder that still has
-// its key need not care about evictions. A replica cannot grant, and its state says nothing about its primary, which
-// has the same replication ID. The uptime counts whole seconds, so it can be one too high.
-//
-// A script that has a report returns {result, "STATE SERVER"}.
-const recoveryPrelude = `
-local state, server
-local function recovering(hasKey)
-  local safe = ARGV[#ARGV]
-  if safe == 'off' then return false end
-  if state then return server ~= '' end
-  local function field(text, label)
-    local _, last = string.find(type(text) == 'string' and text or '', label, 1, true)
-    return last and string.match(text, '^%S+', last + 1)
-  end
-  local replication = redis.pcall('INFO', 'replication')
-  local history = string.sub(field(replication, 'master_replid:') or '', 1, 12)
-  if hasKey and string.find(safe, ' ' .. history .. ':', 1, true) then return false end
-  local evicted = field(redis.pcall('INFO', 'stats'), 'evicted_keys:') or ''
-  if string.find(safe, ' ' .. history .. ':' .. evicted .. ' ', 1, true) then return false end
-  if field(replication, 'role:') == 'slave' then return false end
-  local process = redis.pcall('INFO', 'server')
-  local id, uptime = field(process, 'run_id:'), field(process, 'uptime_in_seconds:')
-  local promotion = field(replication, 'second_repl_offset:')
-  state, server = '', ''
-  if history == '' or evicted == '' or not (id and uptime and promotion) then return false end
-  state = history .. ':' .. evicted
-  local old = (uptime - 1) * 1000 >= tonumber(string.match(safe, '^%d+'))
-  if old and promotion == '-1' and evicted == '0' then return false end
-  server = promotion == '-1' and id or id .. ' ' .. history
-  return true
-end
-local function reply(result) return state and {result, state .. ' ' .. server} or result end
-`
+const (
+	infoRefused   cause = "refused"
+	fieldMissing  cause = "missing"
+	unknownServer cause = "unknown"    // the Locker knows other servers, and this one may have replaced one of them
+	serverEvent   cause = "event"      // a server without a record is not healthy
+	newRecord     cause = "new record" // the record has not been complete for a lease
+	lostKey       cause = "lost key"   // the record has a hold whose key is gone
+)
 
-// report is what a script says about a state that is not listed as safe.
+// report is what a script says beside its result.
 type report struct {
-	state string // "REPLICATION-ID:EVICTIONS"; empty if INFO is forbidden or lacks a field
-	// server is empty unless the state has prevented a grant. It changes with a start or a promotion. The replication ID
-	// would also change with a harmless event, such as a backup.
-	server string
+	cause cause
+	// state is "REPLICATION-ID:record", or "REPLICATION-ID:EVICTIONS" for a server without a record. It is empty if the
+	// Locker has listed it.
+	state string
+	// detail is the server's name in the recovery script, which begins with its run ID. With infoRefused it is the error,
+	// and with fieldMissing the field.
+	detail  string
+	blocked time.Duration // for how long the cause keeps a free lock from being granted; 0 if it has prevented nothing
 }
+
+func (r report) process() string { return r.detail[:min(len(r.detail), 12)] }
+func (r report) recorded() bool  { return strings.HasSuffix(r.state, ":record") }
 
 func (r report) evictions() string {
 	_, count, _ := strings.Cut(r.state, ":")
 	return count
 }
 
-// recoveryScript returns {left, evicting, begun} for the server ARGV[1] with ARGV[2] evictions. left is how much of the
-// lease ARGV[3] has not passed in that state, and begun is 1 if the state is new. evicting is 1 if the count has been
-// rising for a lease, with no wait in between that a Locker saw end.
-//
-// KEYS[1] is a hash without a TTL, so that an old event costs no second wait. Each server has an entry "evictions seen
-// first": when that count was first seen, and the same for the first count of the present series, or 0. The hash starts
-// over after 1,000 servers. If it is lost, the wait only begins again.
-const recoveryScript = `
-local key, server, evicted, lease = KEYS[1], ARGV[1], ARGV[2], tonumber(ARGV[3])
-local time = redis.call('TIME')
-local now = time[1] * 1000 + math.floor(time[2] / 1000)
-local entry = redis.call('HGET', key, server)
-if not entry then
-  local servers = tonumber(redis.call('HGET', key, 'servers') or 0) % 1000
-  if servers == 0 then redis.call('DEL', key) end
-  redis.call('HSET', key, 'servers', servers + 1)
-end
-local known, seen, first = string.match(entry or '', '^(%d+) (%d+) (%d+)$')
-seen, first = tonumber(seen or 0), tonumber(first or 0)
-local begun = known ~= evicted or seen > now
-if begun then seen = now end
-if begun and first == 0 and evicted ~= '0' then first = now end
-local left = seen + lease - now
-if left <= 0 then first = 0 end
-local updated = string.format('%s %.0f %.0f', evicted, seen, first)
-if updated ~= entry then redis.call('HSET', key, server, updated) end
-return {left, (first > 0 and seen - first >= lease) and 1 or 0, begun and 1 or 0}
-`
-
-// maxSafeStates bounds the list that each request carries. A Cluster needs one for each shard.
-const maxSafeStates = 256
-
-// recovery is what a Locker knows about the states of its servers.
-type recovery struct {
-	mutex sync.Mutex // never held across a wait
-	safe  []string   // the oldest first
-	text  string     // the last argument of the scripts
-}
-
-func (r *recovery) argument() string {
-	r.mutex.Lock()
-	defer r.mutex.Unlock()
-	return r.text
-}
-
-func (r *recovery) addSafe(state string, lease time.Duration) {
-	r.mutex.Lock()
-	defer r.mutex.Unlock()
-	if r.text == noRecoveryWait {
-		return
-	}
-	history, _, _ := strings.Cut(state, ":")
-	r.safe = slices.DeleteFunc(r.safe, func(old string) bool { return strings.HasPrefix(old, history) })
-	r.safe = append(r.safe[max(len(r.safe)+1-maxSafeStates, 0):], state)
-	r.text = goredis.Millis(lease) + " " + strings.Join(r.safe, " ") + " "
-}
-
-func (r *recovery) turnOff() (wasOn bool) {
-	r.mutex.Lock()
-	defer r.mutex.Unlock()
-	wasOn = r.text != noRecoveryWait
-	r.text = noRecoveryWait
-	return wasOn
-}
-
-// takeReport splits the reply to the acquire or release script, and acts on a report that needs no wait.
-func (b *Backend) takeReport(reply any) (result any, r report) {
+// splitReport takes apart a reply that serverPrelude may have wrapped.
+func splitReport(reply any) (result any, r report) {
 	fields, _ := reply.([]any)
-	if len(fields) != 2 {
+	if len(fields) != 5 {
 		return reply, r
 	}
-	text, _ := fields[1].(string)
-	r.state, r.server, _ = strings.Cut(text, " ")
-	if r.state == "" {
-		// Do not ask again, since Redis logs each refusal as a violation of the ACL.
-		wasOn := b.recovery.turnOff()
-		if wasOn {
-			b.runtime.WarnAlways("redislock: Redis refuses INFO in scripts, so a restart, a failover or an eviction " +
-				"can admit a second holder; allow INFO, or accept that with WithoutRecoveryWait")
-		}
-	} else if r.server == "" {
-		b.recovery.addSafe(r.state, b.Lease)
-	}
+	why, _ := fields[1].(string)
+	r.state, _ = fields[2].(string)
+	r.detail, _ = fields[3].(string)
+	blocked, _ := fields[4].(int64)
+	r.cause, r.blocked = cause(why), time.Duration(blocked)*time.Millisecond
 	return fields[0], r
 }
 
-// errAfterEviction names the setting, since a call that is shorter than a lease cannot tell whether evictions go on.
-var errAfterEviction = fmt.Errorf("%w; the server has evicted keys, and each eviction starts that period again "+
-	"unless maxmemory-policy is noeviction", ErrGracePeriod)
-
-// evictionSeries is what one call has seen of a server's count of evictions.
-type evictionSeries struct {
-	count       string
-	first, last time.Time // when a count was first seen: the earliest of the series, and the present one
-}
-
-// observe returns for how long the count has been rising, with less than a lease between two changes.
-func (s *evictionSeries) observe(count string, now time.Time, lease time.Duration) time.Duration {
-	if count != s.count {
-		if s.count == "" || now.Sub(s.last) > lease {
-			s.first = now
-		}
-		s.count, s.last = count, now
-	}
-	return s.last.Sub(s.first)
-}
-
-// recoveryRefusal returns nil if the recovery wait is over, and otherwise the reason and the time that is left.
-func (c *claim) recoveryRefusal(ctx context.Context, r report) (time.Duration, error) {
-	left, evicting, err := c.recoveryLeft(ctx, r)
-	if err != nil || left <= 0 {
-		return 0, err
-	}
-	// The server's series may consist of evictions that were months apart, and can itself be evicted. So a call that
-	// can wait relies on what it sees.
-	rising := c.evictions.observe(r.evictions(), c.runtime.Clock.Now(), c.Lease)
+// noteReport does what a report asks for without a further request.
+func (c *claim) noteReport(ctx context.Context, r report) {
+	const unprotected = ", so a restart, a failover or an eviction can admit a second holder; "
 	switch {
-	case rising >= c.Lease || evicting && c.mailbox.signal == nil:
-		return 0, goredis.ErrEvicting
-	case r.evictions() != "0":
-		return left, errAfterEviction
+	case r.cause == infoRefused:
+		c.giveUpRecovery("redislock: Redis refuses INFO in scripts"+unprotected+
+			"allow INFO if the service lets you, or check tokens and pass WithoutRecoveryWait", "error", r.detail)
+	case r.cause == fieldMissing:
+		c.giveUpRecovery("redislock: the server's INFO lacks a field"+unprotected+
+			"check tokens and pass WithoutRecoveryWait", "field", r.detail)
+	case r.state != "" && r.cause != unknownServer:
+		_, address := c.nodeOf(ctx, r)
+		c.servers.add(c.newKnownServer(r, address), nil)
 	}
-	return left, ErrGracePeriod
 }
 
-// recoveryLeft returns how much longer a state must last. If that is 0 or less, later scripts grant in that state.
-func (c *claim) recoveryLeft(ctx context.Context, r report) (left time.Duration, evicting bool, err error) {
+// giveUpRecovery keeps the scripts from asking again, since Redis logs each refusal as a violation of the ACL.
+func (b *Backend) giveUpRecovery(warning string, args ...any) {
+	wasOn := b.servers.turnOff()
+	if wasOn {
+		b.runtime.WarnByDefault(warning, args...)
+	}
+}
+
+var (
+	// errAfterEviction names the setting, since a call that is shorter than a lease cannot tell whether evictions go on.
+	errAfterEviction = fmt.Errorf("%w; the server has evicted keys, and each eviction starts that period again "+
+		"unless maxmemory-policy is noeviction", ErrGracePeriod)
+	// errEvicting does not match ErrTaken, so that a job that tries once does not skip all its runs without an error.
+	errEvicting = errors.New("the server keeps evicting keys, which can include those of held locks; " +
+		"give the locks a server that does not evict, or one that is not in cluster mode")
+)
+
+// recoveryRefusal makes the requests that a report asks for. It returns nil if the caller may ask again at once, and
+// otherwise the reason and the time that is left.
+func (c *claim) recoveryRefusal(ctx context.Context, r report) (time.Duration, error) {
+	switch r.cause {
+	case unknownServer:
+		return 0, c.meetServer(ctx, r)
+	case serverEvent:
+		return c.eventRefusal(ctx, r)
+	case newRecord:
+		c.logWait("free locks wait for one lease, because Redis has started, been promoted or replaced, "+
+			"or may have evicted the record of holds", r.blocked)
+	case lostKey:
+		c.logWait("a free lock waits for its former holder to stop, because Redis has lost its key", r.blocked)
+	default:
+		return 0, nil
+	}
+	return r.blocked, ErrGracePeriod
+}
+
+// eventRefusal is recoveryRefusal for a server without a record. Once a state has lasted, later scripts grant in it.
+func (c *claim) eventRefusal(ctx context.Context, r report) (time.Duration, error) {
 	slot, err := c.admit(ctx)
 	if err != nil {
-		return 0, false, err
+		return 0, err
+	}
+	keys, server := []string{c.Prefix + recoverySuffix}, r.detail
+	former := c.servers.replacedBy(r.process())
+	if former != "" {
+		server += " after " + former
 	}
 	n, err := call(ctx, c.Backend, func(ctx context.Context) ([]int64, error) {
 		defer slot.release()
-		keys := []string{c.Prefix + "recovery"}
-		return c.scripts.recovery.Numbers(ctx, c.redis, 3, keys, r.server, r.evictions(), goredis.Millis(c.Lease))
+		return c.scripts.recovery.Numbers(ctx, c.redis, 3, keys, server, r.evictions(), goredis.Millis(c.Lease))
 	}, nil)
 	if err != nil {
-		return 0, false, err
+		return 0, err
 	}
-	left, evicting, begun := time.Duration(n[0])*time.Millisecond, n[1] == 1, n[2] == 1
-	if left <= 0 {
-		c.recovery.addSafe(r.state, c.Lease)
-	} else if begun {
-		c.runtime.Warn("free locks wait, because Redis may have lost keys", "wait", left, "evicted_keys", r.evictions())
+	left, evicting := time.Duration(n[0])*time.Millisecond, n[1] == 1
+	switch {
+	case left <= 0:
+		c.servers.markSafe(r.process(), r.state, former)
+		return 0, nil
+	case r.evictions() == "0":
+		c.logWait("free locks wait for one lease, because Redis has started, been promoted or replaced", left)
+		return left, ErrGracePeriod
 	}
-	return left, evicting, nil
+	c.logWait("free locks wait until Redis has evicted no key for one lease, "+
+		"because it is in cluster mode or refuses the record of holds", left)
+	if evicting && c.mailbox.signal == nil {
+		return 0, errEvicting
+	}
+	return left, errAfterEviction
+}
+
+// logWait logs a wait, unless the one that was logged before is still running.
+func (c *claim) logWait(message string, left time.Duration) {
+	now := c.runtime.Clock.Now()
+	logged := c.loggedWait.Load()
+	if logged != nil && now.Before(*logged) {
+		return
+	}
+	first := c.loggedWait.CompareAndSwap(logged, new(now.Add(left+goredis.ExpiryPrecision)))
+	if first {
+		c.runtime.WarnByDefault(message, "lock", c.name, "wait", left)
+	}
 }

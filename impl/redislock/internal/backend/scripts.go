@@ -26,17 +26,9 @@ local holder = redis.call('GET', KEYS[1])
 local mine = holder and string.sub(holder, 1, #ARGV[1] + 1) == ARGV[1] .. ' '
 `
 
-// queuePrelude has what the acquire and release scripts share. ARGV[1] is the ID, and ARGV[2] the TTL of all keys but
-// the lock key. Times are milliseconds on the server's clock. The hash of places has these fields:
-//
-//	ID           when the waiter loses its place, unless it asks again
-//	ID offer     "time attempt": when a key that is handed to the waiter expires, and which of its attempts said so
-//	unannounced  until when waiters should poll, because a release was not allowed to publish
-//
-// Numbers are formatted with %.0f, because Lua would round them to 14 digits.
-const queuePrelude = `
-local lock, queue, places, counter, ended = KEYS[1], KEYS[2], KEYS[3], KEYS[4], KEYS[5]
-local id, retention = ARGV[1], ARGV[2]
+// clockPrelude reads the server's clock at most once. Numbers are formatted with %.0f, because Lua would round them to
+// 14 digits.
+const clockPrelude = `
 local reading
 local function micros()
   if not reading then
@@ -47,6 +39,20 @@ local function micros()
 end
 local function now() return math.floor(micros() / 1000) end
 local function integer(n) return string.format('%.0f', n) end
+`
+
+// queuePrelude has what the acquire and release scripts share. ARGV[1] is the ID, and ARGV[2] the TTL of all keys but
+// the lock key. Times are milliseconds on the server's clock. The hash of places has these fields:
+//
+//	ID           when the waiter loses its place, unless it asks again
+//	ID offer     "time attempt": when a key that is handed to the waiter expires, and which of its attempts said so
+//	unannounced  until when waiters should poll, because a release was not allowed to publish
+//
+// The time of an offer has a leading 0 if the waiter keeps the record of holds. A release records a handoff only to
+// such a waiter, since another one would never remove it. Earlier releases read the same number.
+const queuePrelude = `
+local lock, queue, places, counter, ended = KEYS[1], KEYS[2], KEYS[3], KEYS[4], KEYS[5]
+local id, retention = ARGV[1], ARGV[2]
 local function grant(owner, ttl)
   local last = tonumber(redis.call('GET', counter) or 0)
   local token = math.max(last + 1, micros())
@@ -73,35 +79,40 @@ end
 // the first place expires, the number of waiters ahead, and 1 if the release may not be announced.
 //
 // ARGV[3] is the lease, and ARGV[4] the TTL of the place, or 0 for a call that does not queue. ARGV[5] is the TTL of
-// the offer, and ARGV[6] the number of the attempt. recoveryPrelude has one further argument, and can wrap the reply.
+// the offer, and ARGV[6] the number of the attempt. recoveryPrelude has two further arguments, and can wrap the reply.
 const AcquireScript = recoveryPrelude + acquireShortcut + queueHolder + queuePrelude + acquireInTurn
 
 // acquireShortcut does for an idle name what grant would do. It tolerates an ACL that was written for an earlier
 // release and forbids EXISTS.
 const acquireShortcut = `
 if redis.pcall('EXISTS', KEYS[1], KEYS[2], KEYS[5]) == 0 and not recovering() then
-  local time = redis.call('TIME')
-  local text = time[1] .. string.sub('00000' .. time[2], -6)
-  local token = tonumber(text)
+  local token = micros()
   if token > tonumber(redis.call('GET', KEYS[4]) or 0) then
+    local text = integer(token)
     redis.call('SET', KEYS[4], text, 'PX', ARGV[2])
     redis.call('SET', KEYS[1], ARGV[1] .. ' ' .. text, 'PX', ARGV[3])
+    recordHold(ARGV[3])
     return reply(token)
   end
 end
 `
 
-// acquireInTurn grants the lock if it is the caller's turn, and otherwise keeps the caller's place.
+// acquireInTurn grants the lock if it is the caller's turn, and otherwise keeps the caller's place. A refusal identifies
+// the server too, so that a Locker that has only waited notices a replacement.
 const acquireInTurn = `
 if redis.call('ZSCORE', ended, id) then return {0, 0, 0} end
+identify(holder)
 if mine then
+  micros()
   redis.call('PEXPIRE', lock, ARGV[3])
-  return tonumber(string.sub(holder, #id + 2))
+  recordHold(ARGV[3])
+  return reply(tonumber(string.sub(holder, #id + 2)))
 end
 local head, ttl
 if holder then ttl = redis.call('PTTL', lock) else head, ttl = first() end
 if not holder and not recovering() and (not head or head == id) then
   local token = grant(id, ARGV[3])
+  recordHold(ARGV[3])
   if head then leave(id) end
   return reply(token)
 end
@@ -112,13 +123,14 @@ if not rank then
   redis.call('ZADD', queue, integer((redis.call('ZRANGE', queue, -1, -1, 'WITHSCORES')[2] or 0) + 1), id)
 end
 redis.call('PEXPIRE', queue, retention)
-redis.call('HSET', places, id, integer(now() + ARGV[4]), id .. ' offer', integer(now() + ARGV[5]) .. ' ' .. ARGV[6])
+local offer = (recorded and '0' or '') .. integer(now() + ARGV[5]) .. ' ' .. ARGV[6]
+redis.call('HSET', places, id, integer(now() + ARGV[4]), id .. ' offer', offer)
 redis.call('PEXPIRE', places, retention)
 return reply({ttl, rank, tonumber(redis.call('HGET', places, 'unannounced') or 0) > now() and 1 or 0})
 `
 
 // releaseScript removes an ID as holder or waiter, and hands a free lock to the next waiter. It returns 1 if the ID
-// held the lock. ARGV[3] is the prefix of the channels, and ARGV[4] is 1 if the ID needs a tombstone.
+// held the lock. ARGV[3] is 1 if the ID needs a tombstone. ARGV[4] and ARGV[5] are those of recoveryPrelude.
 //
 // The waiter's key lasts only as long as its offer, so a dead waiter blocks the lock no longer than its place would.
 // The message is "ID token ttl attempt", or only the ID if the waiter has to ask.
@@ -126,15 +138,22 @@ return reply({ttl, rank, tonumber(redis.call('HGET', places, 'unannounced') or 0
 // A holder's handoff is subject to the recovery wait too. If the release is resent after a failover, it can find its
 // key on a replica that has missed both the first copy and the next hold.
 //
+// A hold whose key is lost stays in the record until it expires, since the record does not say whose it is.
+//
 // The first write is a removal, which Redis allows when it is out of memory. PUBLISH may be forbidden.
 const releaseScript = queueHolder + `
 if mine then
   redis.call('DEL', KEYS[1])
-  if ARGV[4] == '0' and redis.call('ZCARD', KEYS[2]) == 0 then return 1 end
+  if string.find(ARGV[5], ':record ', 1, true) then redis.call('ZREM', ARGV[4] .. '` + recordSuffix + `', KEYS[1]) end
+  if ARGV[3] == '0' and redis.call('ZCARD', KEYS[2]) == 0 then return 1 end
 end
 ` + recoveryPrelude + queuePrelude + `
 if not mine then leave(id) end
-if ARGV[4] == '1' then
+if mine and not listed(':record ') then -- the Locker may never have got a reply
+  identify(mine)
+  if recorded then redis.call('ZREM', record, lock) end
+end
+if ARGV[3] == '1' then
   redis.call('ZADD', ended, integer(micros()), id)
   redis.call('PEXPIRE', ended, retention)
   redis.call('ZREMRANGEBYRANK', ended, 0, -1001)
@@ -146,9 +165,10 @@ if head then
   if expiry and expiry - now() > 0 and not recovering(mine) then
     local ttl = integer(expiry - now())
     message = head .. ' ' .. integer(grant(head, ttl)) .. ' ' .. ttl .. ' ' .. attempt
+    if string.sub(expiry, 1, 1) == '0' then recordHold(ttl) end
     leave(head)
   end
-  if type(redis.pcall('PUBLISH', ARGV[3] .. string.sub(head, 1, 32), message)) ~= 'number' then
+  if type(redis.pcall('PUBLISH', prefix .. string.sub(head, 1, 32), message)) ~= 'number' then
     redis.call('HSET', places, 'unannounced', integer(now() + retention))
     redis.call('PEXPIRE', places, retention)
   end
@@ -182,15 +202,16 @@ return {redis.call('GET', KEYS[1]) or '', waiters}
 // routed to a replica.
 const holderScript = `return redis.call('GET', KEYS[1]) or redis.call('ZRANGE', KEYS[2], 0, 0)[1] or ''`
 
-type queueScripts struct{ acquire, release, renew, inspect, holder, recovery *goredis.Script }
+type queueScripts struct{ acquire, release, renew, inspect, holder, recovery, replacement *goredis.Script }
 
 func newQueueScripts() queueScripts {
 	return queueScripts{
-		acquire:  goredis.NewScript("the acquire script", AcquireScript),
-		release:  goredis.NewScript("the release script", releaseScript),
-		renew:    goredis.NewScript("the renewal script", RenewScript),
-		inspect:  goredis.NewScript("the inspection script", inspectScript),
-		holder:   goredis.NewScript("the holder script", holderScript),
-		recovery: goredis.NewScript("the recovery script", recoveryScript),
+		acquire:     goredis.NewScript("the acquire script", AcquireScript),
+		release:     goredis.NewScript("the release script", releaseScript),
+		renew:       goredis.NewScript("the renewal script", RenewScript),
+		inspect:     goredis.NewScript("the inspection script", inspectScript),
+		holder:      goredis.NewScript("the holder script", holderScript),
+		recovery:    goredis.NewScript("the recovery script", recoveryScript),
+		replacement: goredis.NewScript("the replacement script", replacementScript),
 	}
 }

@@ -43,14 +43,14 @@ func (b *Backend) await(ctx context.Context, name string) (_ *locker.Grant, resu
 			}
 			failure, failures, previous, subscribed = nil, 0, at, c.wakeups.connect() && !at.poll
 			pause, c.failingSince = c.pause(at, stalls, subscribed), time.Time{}
-		case err == ErrGracePeriod || err == errAfterEviction: // each attempt prolongs the claim's key or its place
+		case errors.Is(err, ErrGracePeriod): // each attempt prolongs the claim's key or its place
 			failure, failures, c.failingSince = nil, 0, time.Time{}
 			pause = min(pause, cmp.Or(at.ttl, pause))
 		case goredis.Permanent(err):
 			return nil, err
 		default:
 			if failure, failures = err, failures+1; failures == 1 && !c.tooLate() {
-				c.runtime.Retrying(c.name, err)
+				c.logRetry(err)
 			}
 			pause = min(pause, locker.Backoff(failures))
 			c = c.afterFailure(err)
@@ -62,6 +62,15 @@ func (b *Backend) await(ctx context.Context, name string) (_ *locker.Grant, resu
 		if ctx.Err() != nil || c.runtime.Context.Err() != nil {
 			return nil, err
 		}
+	}
+}
+
+// logRetry reports a refusal by default, since a server that is full or lacks a replica can go on refusing for good.
+func (c *claim) logRetry(err error) {
+	if goredis.ErrorReply(err) != "" || errors.Is(err, errUnreplicated) {
+		c.runtime.WarnByDefault("lock acquire failed, retrying", "lock", c.name, "error", err)
+	} else {
+		c.runtime.Retrying(c.name, err)
 	}
 }
 

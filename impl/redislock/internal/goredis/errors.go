@@ -30,8 +30,6 @@ var (
 	ErrGraceOnCluster   = errors.New("WithGrace does not work on a Redis Cluster; leave it out, or use one primary")
 	ErrNoInfo           = errors.New("WithGrace needs run_id and master_replid from INFO in a script, " +
 		"which this server refuses; allow INFO, or leave the option out")
-	ErrEvicting = errors.New("the server keeps evicting keys, which can include those of held locks; " +
-		"set maxmemory-policy to noeviction, or give the locks a server of their own")
 )
 
 // ErrorReply returns the text of the server's error reply in err, or "".
@@ -63,6 +61,6 @@ func Permanent(err error) bool {
 	reply := strings.ToLower(ErrorReply(err))
 	return badCertificate || errors.Is(err, redis.ErrClosed) || errors.Is(err, ErrNotClusterClient) ||
 		errors.Is(err, ErrUnknownPrimary) || errors.Is(err, ErrGraceOnCluster) || errors.Is(err, ErrNoInfo) ||
-		errors.Is(err, ErrEvicting) || Replied(err, permanentCodes...) ||
+		Replied(err, permanentCodes...) ||
 		slices.ContainsFunc(permanentPhrases, func(phrase string) bool { return strings.Contains(reply, phrase) })
 }

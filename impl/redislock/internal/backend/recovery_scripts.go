@@ -1,0 +1,181 @@
+package backend
+
+// The scripts' part of the recovery wait, which recovery.go describes.
+
+// The keys of the recovery wait, after the prefix. Neither has a TTL, so no volatile-* policy evicts them.
+const (
+	recordSuffix   = "unreleased-holds"
+	recoverySuffix = "recovery"
+)
+
+// serverPrelude finds out which server runs the script. The last two arguments are the prefix and knownServers.text.
+//
+// identify sets recorded if the server keeps the record of holds. It sets state unless the Locker has listed that
+// state, and cause if the Locker has to act before this server may grant.
+//
+// Each section of INFO costs as much as several commands, so only the necessary ones are read. Evictions do not matter
+// while the lock key exists. A replica cannot grant, and its state says nothing about its primary, which has the same
+// replication ID. The uptime counts whole seconds, so it can be one too high.
+//
+// In cluster mode a script can reach the record only on the shard that has its slot, so no shard uses it.
+const serverPrelude = `
+local prefix, known = ARGV[#ARGV - 1], ARGV[#ARGV]
+local record, sections = prefix .. '` + recordSuffix + `', {}
+local history, recorded, state, cause, detail, blocked
+local function listed(text) return string.find(known, text, 1, true) end
+local function lease() return tonumber(string.match(known, '^%d+')) end
+local function info(section, label)
+  local text = sections[section] or redis.pcall('INFO', section)
+  sections[section] = text
+  local _, last = string.find(type(text) == 'string' and text or '', label, 1, true)
+  return last and string.match(text, '^%S+', last + 1)
+end
+local function promoted() return info('replication', 'second_repl_offset:') ~= '-1' end
+local function evictions() return info('stats', 'evicted_keys:') end
+local function process() return string.sub(info('server', 'run_id:'), 1, 12) end
+local function server() return info('server', 'run_id:') .. (promoted() and ' ' .. history or '') end
+local function healthyFor()
+  if promoted() or evictions() ~= '0' then return 0 end
+  return math.max(info('server', 'uptime_in_seconds:') - 1, 0) * 1000
+end
+local function lacks(section, field)
+  if info(section, field .. ':') then return false end
+  cause, detail = 'missing', field
+  if type(sections[section]) == 'table' then cause, detail = 'refused', sections[section].err end
+  return true
+end
+local function identify(hasKey)
+  if history or known == 'off' then return end
+  history = string.sub(info('replication', 'master_replid:') or '', 1, 12)
+  recorded = listed(' ' .. history .. ':record ')
+  if recorded or hasKey and listed(' ' .. history .. ':') then return end
+  if lacks('replication', 'master_replid') or lacks('stats', 'evicted_keys') then return end
+  if listed(' ' .. history .. ':' .. evictions() .. ' ') or info('replication', 'role:') == 'slave' then return end
+  if lacks('replication', 'second_repl_offset') or lacks('server', 'run_id') then return end
+  if lacks('server', 'uptime_in_seconds') then return end
+  recorded = info('server', '_mode:') ~= 'cluster' and type(redis.pcall('ZCARD', record)) == 'number'
+  state, detail = history .. ':' .. (recorded and 'record' or evictions()), server()
+  if listed(' ') and not listed(' ' .. process()) then
+    cause = 'unknown'
+  elseif not recorded and (healthyFor() < lease() or listed(' ' .. process() .. '!')) then
+    cause = 'event'
+  end
+end
+local function reply(result)
+  if not (state or cause) then return result end
+  return {result, cause or '', state or '', detail or '', blocked or 0}
+end
+`
+
+// recordPrelude keeps the record of holds, a sorted set. Each hold that has not been released is a member: its lock
+// key, scored by the time at which that key expires. Times are milliseconds on the server's clock.
+//
+// The member with the score 0 is the header "HISTORY PROCESS SINCE FORMER". It names the server by the starts of its
+// replication ID and its run ID. The record has each hold that was granted or renewed after the time SINCE. FORMER is
+// the process that this server is last known to have replaced, or "-".
+//
+// readRecord returns SINCE, FORMER, and whether there is any hold. It writes a new header if there is none of this
+// server. A backup can change the replication ID of a server that was never promoted, and that loses nothing. If the
+// hash of recoveryScript knows the server's state, as after an upgrade, that wait is not repeated.
+//
+// Each call removes one expired hold, so those of crashed holders cannot pile up.
+const recordPrelude = `
+local header
+local function writeHeader(since, former)
+  local text = history .. ' ' .. process() .. ' ' .. integer(since) .. ' ' .. former
+  redis.call('ZADD', record, '0', text)
+  if header and header ~= text then redis.call('ZREM', record, header) end
+  header = text
+end
+local function readRecord()
+  local members = redis.call('ZRANGE', record, '0', '1', 'WITHSCORES')
+  header = members[2] == '0' and members[1]
+  local itsHistory, itsProcess, since, former = string.match(header or '', '^(%S+) (%S+) (%S+) (%S+)$')
+  since = tonumber(since or '')
+  if itsHistory ~= history or since > now() then
+    if itsProcess ~= process() or itsHistory ~= history and promoted() then
+      local entry = redis.pcall('HGET', prefix .. '` + recoverySuffix + `', server())
+      local seen = type(entry) == 'string' and string.match(entry, '^' .. evictions() .. ' (%d+)')
+      since, former = math.min(now() - healthyFor(), tonumber(seen or now())), '-'
+    end
+    since = math.min(since, now())
+    writeHeader(since, former)
+  end
+  if members[3] and tonumber(members[4]) <= now() then redis.call('ZREM', record, members[3]) end
+  return since, former, members[3] or members[1] and members[2] ~= '0'
+end
+`
+
+// recoveryPrelude is part of the acquire and release scripts.
+//
+// recovering reports whether the free lock must not be granted, and sets blocked to the time that is left. recordHold
+// follows each write of the lock key. The clock has been read before that write, so no hold outlasts an expired key.
+const recoveryPrelude = clockPrelude + serverPrelude + recordPrelude + `
+local function recovering(hasKey)
+  identify(hasKey)
+  if cause == 'unknown' or cause == 'event' then blocked = lease() end
+  if blocked or not recorded then return blocked end
+  local since, _, hasHolds = readRecord()
+  local complete, expiry = since + lease(), hasHolds and tonumber(redis.call('ZSCORE', record, KEYS[1]) or 0) or 0
+  if math.max(complete, expiry) > now() then
+    cause, blocked = complete > now() and 'new record' or 'lost key', math.max(complete, expiry) - now()
+  end
+  return blocked
+end
+local function recordHold(ttl)
+  if recorded then redis.call('ZADD', record, integer(now() + ttl), KEYS[1]) end
+end
+`
+
+// recordingRenewal makes a renewal script update the record ARGV[3] too. The renewal comes first, because a server that
+// is out of memory allows ZADD only after another write.
+func recordingRenewal(script string) string {
+	return `local time = redis.call('TIME')
+local result = (function()` + script + `end)()
+local expiry = time[1] * 1000 + math.floor(time[2] / 1000) + ARGV[2]
+if result[1] == 1 then redis.call('ZADD', ARGV[3], string.format('%.0f', expiry), KEYS[1]) end
+return result`
+}
+
+// replacementScript reports on the server of the lock key KEYS[1], which the process ARGV[1] once had. If it is another
+// one, its record is complete only from now on.
+//
+// All Lockers that knew that process share one wait. A header that is older than ARGV[2], the time for which the Locker
+// has known the process, is from an earlier replacement: the address has moved back and forth.
+const replacementScript = clockPrelude + serverPrelude + recordPrelude + `
+identify()
+if recorded and process() ~= ARGV[1] then
+  local since, former = readRecord()
+  if former ~= ARGV[1] or since < now() - ARGV[2] then writeHeader(now(), ARGV[1]) end
+end
+return reply(0)
+`
+
+// recoveryScript returns {left, evicting, begun} for the server ARGV[1] with ARGV[2] evictions. left is how much of the
+// lease ARGV[3] has not passed in that state, and begun is 1 if the state is new. evicting is 1 if the count has been
+// rising for a lease, with no wait in between that a Locker saw end.
+//
+// KEYS[1] is a hash without a TTL, so that an old event costs no second wait. Each server has an entry "evictions seen
+// first": when that count was first seen, and the same for the first count of the present series, or 0. The hash starts
+// over after 1,000 servers. If it is lost, the wait only begins again.
+const recoveryScript = `
+local key, server, evicted, lease = KEYS[1], ARGV[1], ARGV[2], tonumber(ARGV[3])
+local time = redis.call('TIME')
+local now = time[1] * 1000 + math.floor(time[2] / 1000)
+local entry = redis.call('HGET', key, server)
+if not entry then
+  local servers = tonumber(redis.call('HGET', key, 'servers') or 0) % 1000
+  if servers == 0 then redis.call('DEL', key) end
+  redis.call('HSET', key, 'servers', servers + 1)
+end
+local known, seen, first = string.match(entry or '', '^(%d+) (%d+) (%d+)$')
+seen, first = tonumber(seen or 0), tonumber(first or 0)
+local begun = known ~= evicted or seen > now
+if begun then seen = now end
+if begun and first == 0 and evicted ~= '0' then first = now end
+local left = seen + lease - now
+if left <= 0 then first = 0 end
+local updated = string.format('%s %.0f %.0f', evicted, seen, first)
+if updated ~= entry then redis.call('HSET', key, server, updated) end
+return {left, (first > 0 and seen - first >= lease) and 1 or 0, begun and 1 or 0}
+`
