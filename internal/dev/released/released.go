@@ -12,7 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
-const commit = "f047e30a"
+const commit = "139fed66"
 
 // Build compiles the file of a main package inside the tree of that release, and returns the path of the program. The
 // program may import the built-in locks. It needs git and the project's history.
