@@ -113,6 +113,17 @@ func TestQuotaIsFinal(t *testing.T) {
 	}
 }
 
+func TestLocalSessionIsFinal(t *testing.T) {
+	long.ForRelease(t)
+	server := realserver.NewNetwork(t).Ensemble(tick, "localSessionsEnabled=true")[1]
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	err := newLocker(t, server.Direct).Do(ctx, "locks/a", noWork)
+	if ctx.Err() != nil || !strings.Contains(fmt.Sprint(err), "localSessionsUpgradingEnabled") {
+		t.Errorf("got %v, want the refusal at once, with the setting", err)
+	}
+}
+
 // TestServerSurvivesTheLargestSession has the server log the end of a full session, and read that log again.
 func TestServerSurvivesTheLargestSession(t *testing.T) {
 	long.ForRelease(t)

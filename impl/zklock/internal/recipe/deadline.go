@@ -14,6 +14,10 @@ import (
 // That assumes that minSessionTimeout was not lowered, and that the leader's pings are sent and arrive on time. An
 // observer behind observerMasterPort reports through a follower, so its sessions need four ticks.
 //
+// It also assumes that the leader counts each report. Two narrow races, found by reading the source, can lose one. A
+// follower can add a session to the map that it has just sent (LearnerSessionTracker). And a report can succeed after
+// the leader has taken the session from its expiry queue, and before it marks it as closing (SessionTrackerImpl).
+//
 // A read proves nothing, because a partitioned follower serves reads for syncLimit ticks. Neither does a sync, which
 // a partitioned leader serves without a quorum (Leader.processSync). A committed write proves that no newer leader
 // existed when it was sent, and that the leader has received all earlier ping replies of the client's server.

@@ -5,6 +5,7 @@ import "github.com/go-zookeeper/zk"
 // The client library has no values for these replies, only a text with the server's code.
 const (
 	unimplemented = "unknown error: -6"
+	localSession  = "unknown error: -120"
 	saslRequired  = "unknown error: -124"
 	quotaExceeded = "unknown error: -125"
 )
@@ -26,6 +27,8 @@ func Explain(err error) string {
 	switch err.Error() {
 	case unimplemented:
 		return "the server lacks this operation; use ZooKeeper 3.5 or later"
+	case localSession:
+		return "the server refuses ephemeral nodes in a local session; set localSessionsUpgradingEnabled=true"
 	case saslRequired:
 		return "the server requires an authentication scheme that this client has not used; see WithAuth"
 	case quotaExceeded:
