@@ -19,7 +19,7 @@ import (
 var redisKillers = map[string]string{
 	"no-loss-signal":          "election",
 	"inner-release-frees":     "nested",
-	"release-not-retried":     "nested-leftovers",
+	"release-not-retried":     "redis-failed-release.yaml",
 	"release-without-compare": "late-release",
 	"renewal-without-compare": "early-expiry",
 	"renewal-not-retried":     "fragile-renewal",

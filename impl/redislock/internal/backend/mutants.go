@@ -24,7 +24,8 @@ const forever = 1000 * time.Hour
 var mutants = []mutant{
 	{
 		"release-without-compare", "a release does not check the owner; two holders",
-		patch("if not mine then leave(id) end", "if not mine then redis.call('DEL', lock) leave(id) end"),
+		patch("if not mine then leave(id) end",
+			"if not mine then redis.call('DEL', lock) redis.pcall('ZREM', record, lock) leave(id) end"),
 	},
 	{
 		"renewal-without-compare", "a renewal does not check the owner, and extends a successor's key",
