@@ -10,6 +10,8 @@ const (
 
 // serverPrelude finds out which server runs the script. The last two arguments are the prefix and knownServers.text.
 //
+// describe returns the facts of INFO. healthyFor is 0 after a promotion or an eviction.
+//
 // identify sets recorded if the server keeps the record of holds. It sets state unless the Locker has listed that
 // state, and cause if the Locker has to act before this server may grant.
 //
@@ -21,43 +23,45 @@ const (
 const serverPrelude = `
 local prefix, known = ARGV[#ARGV - 1], ARGV[#ARGV]
 local record, sections = prefix .. '` + recordSuffix + `', {}
+local lease = tonumber(string.match(known, '^%d*'))
 local history, recorded, state, cause, detail, blocked
 local function listed(text) return string.find(known, text, 1, true) end
-local function lease() return tonumber(string.match(known, '^%d+')) end
 local function info(section, label)
   local text = sections[section] or redis.pcall('INFO', section)
   sections[section] = text
   local _, last = string.find(type(text) == 'string' and text or '', label, 1, true)
   return last and string.match(text, '^%S+', last + 1)
 end
-local function promoted() return info('replication', 'second_repl_offset:') ~= '-1' end
-local function evictions() return info('stats', 'evicted_keys:') end
-local function process() return string.sub(info('server', 'run_id:'), 1, 12) end
-local function server() return info('server', 'run_id:') .. (promoted() and ' ' .. history or '') end
-local function healthyFor()
-  if promoted() or evictions() ~= '0' then return 0 end
-  return math.max(info('server', 'uptime_in_seconds:') - 1, 0) * 1000
-end
-local function lacks(section, field)
-  if info(section, field .. ':') then return false end
-  cause, detail = 'missing', field
-  if type(sections[section]) == 'table' then cause, detail = 'refused', sections[section].err end
-  return true
+local function describe()
+  local id, evictions = info('server', 'run_id:'), info('stats', 'evicted_keys:')
+  local promoted = info('replication', 'second_repl_offset:') ~= '-1'
+  local uptime = math.max(info('server', 'uptime_in_seconds:') - 1, 0) * 1000
+  return {
+    process = string.sub(id, 1, 12), name = promoted and id .. ' ' .. history or id, promoted = promoted,
+    evictions = evictions, healthyFor = not promoted and evictions == '0' and uptime or 0,
+  }
 end
 local function identify(hasKey)
-  if history or known == 'off' then return end
+  if history or not lease then return end
   history = string.sub(info('replication', 'master_replid:') or '', 1, 12)
   recorded = listed(' ' .. history .. ':record ')
   if recorded or hasKey and listed(' ' .. history .. ':') then return end
+  local function lacks(section, field)
+    if info(section, field .. ':') then return false end
+    cause, detail = 'missing', field
+    if type(sections[section]) == 'table' then cause, detail = 'refused', sections[section].err end
+    return true
+  end
   if lacks('replication', 'master_replid') or lacks('stats', 'evicted_keys') then return end
-  if listed(' ' .. history .. ':' .. evictions() .. ' ') or info('replication', 'role:') == 'slave' then return end
-  if lacks('replication', 'second_repl_offset') or lacks('server', 'run_id') then return end
-  if lacks('server', 'uptime_in_seconds') then return end
+  if listed(' ' .. history .. ':' .. info('stats', 'evicted_keys:') .. ' ') then return end
+  if info('replication', 'role:') == 'slave' or lacks('replication', 'second_repl_offset') then return end
+  if lacks('server', 'run_id') or lacks('server', 'uptime_in_seconds') then return end
+  local server = describe()
   recorded = info('server', '_mode:') ~= 'cluster' and type(redis.pcall('ZCARD', record)) == 'number'
-  state, detail = history .. ':' .. (recorded and 'record' or evictions()), server()
-  if listed(' ') and not listed(' ' .. process()) then
+  state, detail = history .. ':' .. (recorded and 'record' or server.evictions), server.name
+  if listed(' ') and not listed(' ' .. server.process) then
     cause = 'unknown'
-  elseif not recorded and (healthyFor() < lease() or listed(' ' .. process() .. '!')) then
+  elseif not recorded and (server.healthyFor < lease or listed(' ' .. server.process .. '!')) then
     cause = 'event'
   end
 end
@@ -82,7 +86,7 @@ end
 const recordPrelude = `
 local header
 local function writeHeader(since, former)
-  local text = history .. ' ' .. process() .. ' ' .. integer(since) .. ' ' .. former
+  local text = history .. ' ' .. describe().process .. ' ' .. integer(since) .. ' ' .. former
   redis.call('ZADD', record, '0', text)
   if header and header ~= text then redis.call('ZREM', record, header) end
   header = text
@@ -93,10 +97,11 @@ local function readRecord()
   local itsHistory, itsProcess, since, former = string.match(header or '', '^(%S+) (%S+) (%S+) (%S+)$')
   since = tonumber(since or '')
   if itsHistory ~= history or since > now() then
-    if itsProcess ~= process() or itsHistory ~= history and promoted() then
-      local entry = redis.pcall('HGET', prefix .. '` + recoverySuffix + `', server())
-      local seen = type(entry) == 'string' and string.match(entry, '^' .. evictions() .. ' (%d+)')
-      since, former = math.min(now() - healthyFor(), tonumber(seen or now())), '-'
+    local server = describe()
+    if itsProcess ~= server.process or itsHistory ~= history and server.promoted then
+      local entry = redis.pcall('HGET', prefix .. '` + recoverySuffix + `', server.name)
+      local seen = type(entry) == 'string' and string.match(entry, '^' .. server.evictions .. ' (%d+)')
+      since, former = math.min(now() - server.healthyFor, tonumber(seen or now())), '-'
     end
     since = math.min(since, now())
     writeHeader(since, former)
@@ -113,13 +118,12 @@ end
 const recoveryPrelude = clockPrelude + serverPrelude + recordPrelude + `
 local function recovering(hasKey)
   identify(hasKey)
-  if cause == 'unknown' or cause == 'event' then blocked = lease() end
+  if cause == 'unknown' or cause == 'event' then blocked = lease end
   if blocked or not recorded then return blocked end
   local since, _, hasHolds = readRecord()
-  local complete, expiry = since + lease(), hasHolds and tonumber(redis.call('ZSCORE', record, KEYS[1]) or 0) or 0
-  if math.max(complete, expiry) > now() then
-    cause, blocked = complete > now() and 'new record' or 'lost key', math.max(complete, expiry) - now()
-  end
+  local complete, expiry = since + lease, hasHolds and tonumber(redis.call('ZSCORE', record, KEYS[1]) or 0) or 0
+  local left = math.max(complete, expiry) - now()
+  if left > 0 then cause, blocked = complete > now() and 'new record' or 'lost key', left end
   return blocked
 end
 local function recordHold(ttl)
@@ -144,7 +148,7 @@ return result`
 // has known the process, is from an earlier replacement: the address has moved back and forth.
 const replacementScript = clockPrelude + serverPrelude + recordPrelude + `
 identify()
-if recorded and process() ~= ARGV[1] then
+if recorded and describe().process ~= ARGV[1] then
   local since, former = readRecord()
   if former ~= ARGV[1] or since < now() - ARGV[2] then writeHeader(now(), ARGV[1]) end
 end

@@ -17,7 +17,9 @@ type resender interface {
 func (g Adapter) DoReportingResend(ctx context.Context, args ...any) (any, bool, error) {
 	last := len(args) - 1
 	counted := &countedArgument{text: args[last].(string)}
-	reply, err := g.Do(ctx, append(slices.Clone(args[:last]), counted)...)
+	args = slices.Clone(args)
+	args[last] = counted
+	reply, err := g.Do(ctx, args...)
 	return reply, counted.encodings.Load() > 1, err
 }
 
