@@ -82,6 +82,20 @@ func takeAllSlots(t *testing.T, server *realserver.Redis) {
 	})
 }
 
+func TestEvictionInClusterMode(t *testing.T) {
+	long.ForRelease(t)
+	t.Parallel()
+	o := &takeover{t, realserver.NewNetwork(t), []Option{WithLease(takeoverLease), withRecoveryWait}}
+	server := o.network.Redis("cluster-enabled yes", "maxmemory-policy volatile-lru")
+	takeAllSlots(t, server) // a script could reach the record here, but not once the Cluster has grown
+	if o.onOneServer(server, func(*realserver.Redis) { evictAll(t, server, jobKey) }) {
+		t.Error("two holders")
+	}
+	if server.Do("EXISTS", recordKey) != int64(0) {
+		t.Error("a node of a Cluster keeps the record")
+	}
+}
+
 // A slot takes its keys along, so neither another shard nor a migration is a replacement.
 func TestHealthyClusterHasNoRecoveryWait(t *testing.T) {
 	long.ForRelease(t)
