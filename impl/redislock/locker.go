@@ -36,8 +36,8 @@ var ErrGracePeriod = backend.ErrGracePeriod
 // fenced, and reentrant through the context. A Locker is safe for concurrent use; a program needs only one.
 //
 // A server may have lost a holder's key when it has started, been promoted or replaced another, or by an eviction. A
-// free lock is then not granted for up to one lease, and TryAcquire returns ErrGracePeriod. Evictions of other keys cost
-// nothing, except in cluster mode: there a shard grants no free lock while it keeps evicting.
+// free lock is then not granted for up to one lease, and TryAcquire returns ErrGracePeriod. Evictions of other keys
+// cost nothing, except in cluster mode: there a shard grants no free lock while it keeps evicting.
 //
 // A paused holder, or a former primary that goes on, can still let two holders overlap. Send the fencing token with
 // each write, and have the resource reject tokens below the highest that it has seen.

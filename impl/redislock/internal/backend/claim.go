@@ -105,8 +105,8 @@ func (c *claim) send(ctx context.Context, s *goredis.Script, args ...any) (scrip
 	return scriptReply{value: reply, report: report, resent: server.Resent, returned: true}, err
 }
 
-// attempt asks for the lock once, and again if it has met a new server or a recovery wait is over. A refusal is ErrTaken
-// or ErrGracePeriod, and with wait it keeps a place in the queue.
+// attempt asks for the lock once, and again if it has met a new server or a recovery wait is over. A refusal is
+// ErrTaken or ErrGracePeriod, and with wait it keeps a place in the queue.
 func (c *claim) attempt(ctx context.Context, wait bool) (*locker.Grant, position, error) {
 	reply, err := c.ask(ctx, wait)
 	if err != nil {

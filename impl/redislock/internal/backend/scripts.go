@@ -97,8 +97,8 @@ if redis.pcall('EXISTS', KEYS[1], KEYS[2], KEYS[5]) == 0 and not recovering() th
 end
 `
 
-// acquireInTurn grants the lock if it is the caller's turn, and otherwise keeps the caller's place. A refusal identifies
-// the server too, so that a Locker that has only waited notices a replacement.
+// acquireInTurn grants the lock if it is the caller's turn, and otherwise keeps the caller's place. A refusal
+// identifies the server too, so that a Locker that has only waited notices a replacement.
 const acquireInTurn = `
 if redis.call('ZSCORE', ended, id) then return {0, 0, 0} end
 identify(holder)
