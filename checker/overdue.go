@@ -66,7 +66,7 @@ func (tl *Timeline) leaseAtStart(r *reliance, lapsed lease) (received, length ti
 			}
 		}
 	}
-	received, length = tl.grantReceived(r, first), r.lease
+	received, length = grantReceived(&tl.Events[first.ret]), r.lease
 	for _, w := range tl.owners.Writes(tl.clients[r.client].node, first.call, step.ret) {
 		if w.Expires != 0 {
 			length = max(length, w.Expires-w.Time)
@@ -84,19 +84,13 @@ func (tl *Timeline) leaseAtStart(r *reliance, lapsed lease) (received, length ti
 	return received, length
 }
 
-// grantReceived is when a job got the reply to its last write that set the lock's TTL before its first step. Without
-// that reply on record, as for a lock and on ZooKeeper, it is when the hold began.
-func (tl *Timeline) grantReceived(r *reliance, first *operation) time.Duration {
-	began := &tl.Events[first.ret]
-	if began.Traffic == nil {
+// grantReceived is when the holder that began with an event had got its grant. Where that reply is not on record, as
+// for a lock and on ZooKeeper, it is when the hold began.
+func grantReceived(began *history.Event) time.Duration {
+	if began.Traffic == nil || began.Traffic.Granted == 0 {
 		return began.Time
 	}
-	for _, w := range slices.Backward(tl.owners.Writes(tl.clients[r.client].node, first.call, first.ret)) {
-		if w.Leased && !w.Gone {
-			return replyTo(w, began.Traffic.Leasing, began.Time)
-		}
-	}
-	return began.Time
+	return began.Traffic.Granted
 }
 
 // replyTo is when the reply to a write came, if it had by a time, and otherwise 0. Where that is not on record, the

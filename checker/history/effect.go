@@ -37,11 +37,12 @@ type Traffic struct {
 	Disturbed bool `json:"disturbed,omitzero"`
 	// Unanswered says that one failed and was not repeated with success, or that there was none.
 	Unanswered bool `json:"unanswered,omitzero"`
+	// Granted is when a job got the reply to its last write before the work that set the TTL of a lock key. It is 0 if
+	// there was no such reply.
+	Granted time.Duration `json:"granted,omitzero"`
 	// Attempts are kept for a hold with neither a deadline nor a loss signal: the failed requests of its acquire, and all
 	// that its machine sent from then until its release returned.
 	Attempts []Attempt `json:"attempts,omitempty"`
-	// Leasing are the requests before a job's work that set the TTL of a lock key, and got their replies.
-	Leasing []Attempt `json:"leasing,omitempty"`
 	// Earlier are the failed requests that such a hold's machine had under way in the lease before the acquire.
 	Earlier []Attempt `json:"earlier,omitempty"`
 }

@@ -21,7 +21,7 @@ type Leniency struct {
 func LeniencyOf(events []history.Event, verdicts []checker.Verdict) (l Leniency) {
 	for i := range events {
 		if e := &events[i]; e.Type == history.OK && (e.F == history.Acquire || e.F == history.TryAcquire) {
-			l.AssumedDeadline = l.AssumedDeadline || e.Assumed && !e.Notifies
+			l.AssumedDeadline = l.AssumedDeadline || e.Assumed
 			l.Informed = l.Informed || e.Notifies || e.Deadline != 0 && !e.Assumed
 		}
 	}

@@ -96,11 +96,11 @@ func (t *trafficRecorder) event(e *history.Event) {
 }
 
 func (t *trafficRecorder) returned(e *history.Event, watch *requests.Watch) {
-	leasing := watch.Leasing() // Summary forgets the requests that were answered
+	granted := watch.Granted() // Summary forgets the requests that were answered
 	sum := t.Summary(watch)
 	acquired := e.Type == history.OK && (e.F == history.Acquire || e.F == history.TryAcquire)
 	if acquired && e.Deadline == 0 && !e.Notifies {
-		e.Traffic, sum.Leasing = sum, leasing
+		e.Traffic, sum.Granted = sum, granted
 		t.holds = append(t.holds, uninformedHold{e.Process, e.Hold, watch, e.Traffic})
 		return
 	}

@@ -9,7 +9,8 @@ const (
 	orFence = "Or have the store check a fencing token, and declare {Fenced} with an invariant."
 
 	orKeepContext = "Or, if the lock is meant to end with its context, give it this one in the test: " +
-		"`hold, end := context.WithCancel(context.WithoutCancel(ctx)); defer context.AfterFunc(ctx, end)()`."
+		"`hold, end := context.WithCancel(context.WithoutCancel(ctx)); defer context.AfterFunc(ctx, end)()`. " +
+		"Call end after Unlock, and pass it to m.Cleanup."
 )
 
 // leaseRepairs are about how long the lock lasts.

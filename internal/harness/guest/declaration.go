@@ -89,11 +89,12 @@ func (d *declaration) set(name, value string, strict bool) error {
 		}
 	case *time.Duration: // in milliseconds
 		*option = time.Duration(math.Round(number)) * time.Millisecond
+		isAperiodic := key == "every" && number == 0
 		if errNumber != nil {
 			return fmt.Errorf("%s is %s: want a number of seconds (Python) or milliseconds (Node)", name, value)
 		} else if d.kind == lockKind && (!positive || *option == 0) {
 			return fmt.Errorf("%s is out of range: want a number that stands for 1ms to 1h", name)
-		} else if !(number < mostMilliseconds) || *option <= 0 {
+		} else if !isAperiodic && (!(number < mostMilliseconds) || *option <= 0) {
 			return fmt.Errorf("%s is out of range: want a positive number of seconds (Python) or milliseconds (Node)", name)
 		}
 	case *[]string: // a string or a list; an attribute of another type is the lock's own

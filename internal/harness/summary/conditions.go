@@ -76,10 +76,13 @@ func (p *pass) timeLimit() string {
 	g := p.lock.Guarantees
 	switch {
 	case p.subject == subject.Job:
-		return fmt.Sprintf("each call of the protected work must end within %s, as %s declares; longer work was not tested",
-			span(g.Job.Longest), p.program.Option("Longest"))
+		return fmt.Sprintf("each call of the protected work must end within %s, as %s declares, and all its calls in one "+
+			"run within the lease of %s unless the job renews its lock", span(g.Job.Longest), p.program.Option("Longest"),
+			span(p.lock.Lease))
 	case p.subject == subject.Loop:
 		return "only the calls of the duty count as leading; what a former leader does between them was not checked"
+	case p.leniency.AssumedDeadline && p.leniency.Informed:
+		return "the caller must stop its work at the lock's loss signal, and in any case within " + p.usableLease()
 	case p.leniency.AssumedDeadline && g.Extends:
 		return "the work must end or extend the lock within " + p.usableLease() + ", since nothing tells the holder " +
 			"that it has expired"
@@ -111,7 +114,7 @@ var occasions = map[string]string{
 	"pause": aPause, "stall": aPause, "no-loss-signal": "a network fault", "stale-session": "a network fault",
 	"failover": "a failover", "eviction": "an evicted key", "removal": "a loss of the server's data",
 	"empty-restart": "a loss of the server's data", "server-clock": "a jump of the server's clock",
-	"session-expiry": "an early end of the session", "fails-open": "an outage of the server",
+	"session-expiry": "an early end of the session", "fails-open": "a failed request",
 }
 
 // remainingOverlaps names the faults that have excused an overlap. It always names a pause, since a real holder can be
@@ -143,7 +146,7 @@ func (p *pass) unchecked() string {
 	}
 	g, isJob, isLock := p.lock.Guarantees, p.subject == subject.Job, p.subject == subject.Lock
 	handler := declared.OptionsOf(g.Job)
-	add(isJob && g.Job.Every == 0 && len(handler.Names) == 0,
+	add(isJob && g.Job.Every == 0 && !handler.MaySkip,
 		"whether a second machine repeats the work after the first has finished (if the job is periodic, declare "+
 			p.program.Option("Every")+")")
 	add(g.Job.Every > 0 && !handler.Invariant,
@@ -180,8 +183,16 @@ func (p *pass) knownFlaws() string {
 	if len(names) > 0 {
 		flaws = append(flaws, "the code still has the accepted or waived "+quantity.List(names))
 	}
+	if expected := Scenarios(p.rows, hasExpectedViolation); len(expected) > 0 {
+		flaws = append(flaws, "the code breaks a guarantee in "+expected[0]+", as the scenario or the baseline expects")
+	}
 	if unstable := Scenarios(p.rows, func(row *campaign.Row) bool { return row.Unstable.Seeds > 0 }); len(unstable) > 0 {
 		flaws = append(flaws, "a seed of "+unstable[0]+" did not repeat, so the next run can have another result")
 	}
 	return strings.Join(flaws, "; ")
+}
+
+func hasExpectedViolation(row *campaign.Row) bool {
+	return len(row.Expectation.Find)+len(row.Expectation.Allow)+len(row.Known) > 0 &&
+		slices.ContainsFunc(row.Properties, func(p tally.Property) bool { return p.Violated > 0 })
 }

@@ -25,12 +25,15 @@ func TestConditionsApplyToTheProgram(t *testing.T) {
 	var (
 		assumed  = campaign.Tally{Leniency: tally.Leniency{AssumedDeadline: true, Limitations: []string{"failover"}}}
 		informed = campaign.Tally{Leniency: tally.Leniency{Informed: true}}
+		both     = campaign.Tally{Leniency: tally.Leniency{AssumedDeadline: true, Informed: true}}
 		unstable = campaign.Tally{Unstable: campaign.Remarks{Seeds: 1}}
 		job      = func(j impl.Job) impl.Guarantees {
 			j.Longest = 2 * time.Minute
 			return impl.Guarantees{Job: j}
 		}
 	)
+	expected := passOf("TestLock", impl.Guarantees{}, campaign.Tally{Properties: []tally.Property{{Violated: 1}}})
+	expected.Rows[0].Expectation.Find = []scenarios.MustFind{{What: "mutual-exclusion"}}
 	for _, c := range []struct {
 		pass       Summary
 		has, lacks string
@@ -42,6 +45,9 @@ func TestConditionsApplyToTheProgram(t *testing.T) {
 		{passOf("python/Lock", impl.Guarantees{}, informed), "`shared_handle`", "did not repeat"},
 		{passOf("python/Job", job(impl.Job{}), campaign.Tally{}), "declare `every`", "two holders"},
 		{passOf("python/Job", job(impl.Job{Every: time.Hour}), campaign.Tally{}), "within 2m", "`every`"},
+		{passOf("TestLock", impl.Guarantees{}, both), "in any case within 7.9s", "deadline"},
+		{expected, "breaks a guarantee in contention", "accepted"},
+		{passOf("TestJob", job(impl.Job{Concurrent: true}), campaign.Tally{}), "declare `Every`", "`Concurrent`"},
 		{passOf("TestPay", job(impl.Job{Invariant: true}), campaign.Tally{}), "declare `Concurrent`", "`Every`"},
 	} {
 		lines := c.pass.ConditionLines()

@@ -1,6 +1,7 @@
 package requests
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -80,7 +81,7 @@ func NewTraffic(now func() time.Duration, isServer func(machine string) bool) *T
 }
 
 // Leased notes that a machine's request on a connection has given a lock key a TTL. See history.Attempt.OwnKey and
-// history.Traffic.Leasing.
+// history.Traffic.Granted.
 func (t *Traffic) Leased(conn uint64, machine, key string) {
 	for _, x := range t.pending[conn] {
 		x.leases = x.leases || x.executing()
@@ -278,14 +279,22 @@ func (w *Watch) MostRepeats() (most int) {
 // Attempts lists the requests.
 func (w *Watch) Attempts() []history.Attempt { return attemptsOf(w.exchanges) }
 
-// Leasing lists those that have set the TTL of a lock key, and got their replies.
-func (w *Watch) Leasing() (attempts []history.Attempt) {
-	for _, x := range w.exchanges {
-		if x.leases && !x.failed() {
-			attempts = append(attempts, x.Attempt)
+// Granted is the time of the latest reply to a request that has set the TTL of a lock key. It is 0 if the last such
+// request has none, or one of those that were sent with it to other servers.
+func (w *Watch) Granted() (latest time.Duration) {
+	var last *exchange
+	for _, x := range slices.Backward(w.exchanges) {
+		if !x.leases {
+			continue
+		}
+		last = cmp.Or(last, x)
+		if !x.failed() {
+			latest = max(latest, x.Ended)
+		} else if x.Sent == last.Sent {
+			return 0
 		}
 	}
-	return attempts
+	return latest
 }
 
 // Earlier lists those from before the watch that have failed.

@@ -242,7 +242,7 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	err = s.dead.leaveOut(ctx, runs, totals)
 	if err != nil || len(totals.Cells) == 0 {
-		return cmp.Or(err, s.dead.err())
+		return cmp.Or(err, s.dead.unknown())
 	}
 	if cmd.Flags().Changed("out") {
 		folder = s.kind(folder, totals).Destination(folder, ran == all || ctx.Err() == nil)
@@ -254,11 +254,11 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	switch err = s.write(cmd, folder, runs, totals, rows); {
 	case err == nil && ctx.Err() != nil:
-		return cli.Fail(cli.ExitUnknown, "interrupted "+progress+", which were written")
+		return s.dead.unknown("interrupted " + progress + ", which were written")
 	case err == nil && ran < all && !cmd.Flags().Changed("seeds"):
-		return cli.Fail(cli.ExitUnknown, "the budget ended "+progress+"; raise --budget, or vary fewer values")
+		return s.dead.unknown("the budget ended " + progress + "; raise --budget, or vary fewer values")
 	}
-	return cmp.Or(err, s.dead.err())
+	return cmp.Or(err, s.dead.unknown())
 }
 
 // totals returns the results so far, with the user's labels and formulas.

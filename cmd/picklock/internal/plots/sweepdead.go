@@ -40,19 +40,25 @@ func (d *deadLocks) leaveOut(ctx context.Context, runs *campaign.Sweep, totals *
 		if err != nil && ctx.Err() == nil {
 			return err
 		}
-		if !grants {
-			totals.Cells = slices.DeleteFunc(totals.Cells, func(c *sweep.Cell) bool { return c.Lock == name })
-			d.reasons = append(d.reasons, name+" was left out, since it never granted the lock: "+
-				cmp.Or(why, "no call returned an error; check the lock and the scenario's timeouts"))
+		if grants {
+			continue
 		}
+		if err != nil {
+			why = "the sweep was interrupted before it had tried that lock without faults"
+		}
+		totals.Cells = slices.DeleteFunc(totals.Cells, func(c *sweep.Cell) bool { return c.Lock == name })
+		d.reasons = append(d.reasons, name+" was left out, since it never granted the lock: "+
+			cmp.Or(why, "no call returned an error; check the lock and the scenario's timeouts"))
 	}
 	return nil
 }
 
-// err is nil if no lock was left out.
-func (d *deadLocks) err() error {
-	if len(d.reasons) == 0 {
+// unknown ends a sweep whose result is unknown for these further reasons, or since a lock was left out. It is nil if
+// neither is so.
+func (d *deadLocks) unknown(further ...string) error {
+	reasons := slices.Concat(d.reasons, further)
+	if len(reasons) == 0 {
 		return nil
 	}
-	return cli.Fail(cli.ExitUnknown, strings.Join(d.reasons, "; "))
+	return cli.Fail(cli.ExitUnknown, strings.Join(reasons, "; "))
 }

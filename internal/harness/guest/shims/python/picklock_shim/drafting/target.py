@@ -12,7 +12,7 @@ from . import clients
 
 Function = ast.FunctionDef | ast.AsyncFunctionDef
 
-_ROUTE = re.compile(r"\b(route|get|post|put|patch|delete|api_view)\(")
+_ROUTE = re.compile(r"(\w+\.)*(route|get|post|put|patch|delete|api_view)\(")
 _LITERALS = {"int": "1", "float": "1.0", "bool": "False"}
 
 
@@ -111,6 +111,11 @@ def _yields(node: ast.AST) -> bool:
     return isinstance(node, ast.Yield | ast.YieldFrom) or any(map(_yields, children))
 
 
+def _is_route(function: Function) -> bool:
+    has_route = any(_ROUTE.match(ast.unparse(each)) for each in function.decorator_list)
+    return has_route or any(each.arg == "request" for each in function.args.args)
+
+
 def find(file: str, name: str) -> Target:
     path = Path(file).resolve()
     tree = ast.parse(path.read_bytes(), file)
@@ -142,7 +147,7 @@ def find(file: str, name: str) -> Target:
         arguments=tuple(arguments),
         is_async=isinstance(function, ast.AsyncFunctionDef),
         is_generator=_yields(function),
-        is_route=bool(_ROUTE.search(decorators)) or any(each.arg == "request" for each in function.args.args),
+        is_route=_is_route(function),
         server=server,
         other_clients=other_clients,
     )
