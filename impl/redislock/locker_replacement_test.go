@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/alicebob/miniredis/v2"
+	"github.com/alicebob/miniredis/v2/server"
 	"github.com/redis/go-redis/v9"
 )
 
@@ -132,5 +133,57 @@ func TestAnotherShardIsNoReplacement(t *testing.T) {
 		second.replace()
 		wantWait(t, locks, "a3", 0)
 		wantWait(t, locks, "b3", defaultLease)
+	})
+}
+
+func TestLockersThatKnewDifferentServersShareOneWait(t *testing.T) {
+	withEventfulLink(t, func(t *testing.T, e *eventfulLink) {
+		var lockers [2]*Locker
+		for i := range lockers {
+			lockers[i], _ = e.process()
+			wantWait(t, lockers[i], "job", 0)
+			time.Sleep(time.Minute)
+			e.replace()
+		}
+		wantWait(t, lockers[0], "job", defaultLease)
+		wantWait(t, lockers[1], "job", 0)
+	})
+}
+
+func TestShardThatIsDownCostsAnotherOneWait(t *testing.T) {
+	inEachMode(t, func(t *testing.T, e *eventfulLink) {
+		second := e.sibling()
+		locks := e.processBehind(func(key string) *eventfulLink {
+			if strings.Contains(key, "{b") {
+				return second
+			}
+			return e
+		})
+		wantWait(t, locks, "a", 0)
+		e.Server().SetPreHook(func(peer *server.Peer, _ string, _ ...string) bool {
+			peer.WriteError("LOADING Redis is loading the dataset in memory")
+			return true
+		})
+		ctx, cancel := context.WithTimeout(t.Context(), 2*defaultLease)
+		defer cancel()
+		began := time.Now()
+		succeed(t, locks.Do(ctx, "b", func(context.Context, int64) error { return nil }))
+		if waited := time.Since(began); waited < defaultLease {
+			t.Errorf("the lock was granted after %v, although its server may have replaced the other", waited)
+		}
+	})
+}
+
+func TestReplacementEndsWithoutTheRecoveryHash(t *testing.T) {
+	inClusterMode(t, func(t *testing.T, e *eventfulLink) {
+		locks, _ := e.process()
+		wantWait(t, locks, "job", 0)
+		e.replace()
+		succeed(t, e.Set(recoveryKey, "no hash, so that the recovery script fails"))
+		if _, err := locks.TryAcquire(t.Context(), "job"); err == nil {
+			t.Error("the lock was granted right after the replacement")
+		}
+		time.Sleep(defaultLease + time.Second)
+		wantWait(t, locks, "job", 0)
 	})
 }

@@ -131,7 +131,7 @@ func (c *claim) eventRefusal(ctx context.Context, r report) (time.Duration, erro
 		return 0, err
 	}
 	keys, server := []string{c.Prefix + recoverySuffix}, r.detail
-	former := c.servers.replacedBy(r.process())
+	former, found := c.servers.replacedBy(r.process())
 	if former != "" {
 		server += " after " + former
 	}
@@ -139,6 +139,10 @@ func (c *claim) eventRefusal(ctx context.Context, r report) (time.Duration, erro
 		defer slot.release()
 		return c.scripts.recovery.Numbers(ctx, c.redis, 3, keys, server, r.evictions(), goredis.Millis(c.Lease))
 	}, nil)
+	if err != nil && former != "" && c.hasOutlastedLease(found) { // an ACL may forbid the hash too
+		c.servers.markSafe(r.process(), "", former)
+		return 0, nil
+	}
 	if err != nil {
 		return 0, err
 	}

@@ -144,13 +144,13 @@ return result`
 // replacementScript reports on the server of the lock key KEYS[1], which the process ARGV[1] once had. If it is another
 // one, its record is complete only from now on.
 //
-// All Lockers that knew that process share one wait. A header that is older than ARGV[2], the time for which the Locker
-// has known the process, is from an earlier replacement: the address has moved back and forth.
+// All Lockers share one wait, whichever former process they knew. A header that is older than ARGV[2], the time for
+// which the Locker has known the process, is from an earlier replacement: the address has moved back and forth.
 const replacementScript = clockPrelude + serverPrelude + recordPrelude + `
 identify()
 if recorded and describe().process ~= ARGV[1] then
   local since, former = readRecord()
-  if former ~= ARGV[1] or since < now() - ARGV[2] then writeHeader(now(), ARGV[1]) end
+  if former == '-' or since < now() - ARGV[2] then writeHeader(now(), ARGV[1]) end
 end
 return reply(0)
 `

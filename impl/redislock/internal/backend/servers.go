@@ -43,6 +43,8 @@ type knownServers struct {
 	// text is the last argument of the scripts: the lease, and "PROCESS STATE" for each server. An exclamation mark after
 	// the process means that its health does not count.
 	text string
+	// unproven is the unknown server that the Locker is trying to meet.
+	unproven knownServer
 }
 
 func (k *knownServers) argument() string {
@@ -66,6 +68,9 @@ func (k *knownServers) add(s knownServer, replaced []string) {
 	defer k.mutex.Unlock()
 	if k.text == noRecoveryWait {
 		return
+	}
+	if k.unproven.process == s.process {
+		k.unproven = knownServer{}
 	}
 	k.all = slices.DeleteFunc(k.all, func(old knownServer) bool { return slices.Contains(replaced, old.process) })
 	if entry := k.findLocked(s.process); entry == nil {
@@ -107,13 +112,24 @@ func (k *knownServers) formatLocked() {
 	k.text = string(text) + " "
 }
 
-func (k *knownServers) replacedBy(process string) (former string) {
+// replacedBy returns the process that another has replaced, and when the Locker found that.
+func (k *knownServers) replacedBy(process string) (former string, found time.Time) {
 	k.mutex.Lock()
 	defer k.mutex.Unlock()
 	if entry := k.findLocked(process); entry != nil {
-		return entry.replaced
+		return entry.replaced, entry.met
 	}
-	return ""
+	return "", found
+}
+
+// firstMet returns when the Locker first tried to meet an unknown server. It remembers only the latest such server.
+func (k *knownServers) firstMet(s knownServer) time.Time {
+	k.mutex.Lock()
+	defer k.mutex.Unlock()
+	if k.unproven.process != s.process {
+		k.unproven = s
+	}
+	return k.unproven.met
 }
 
 func (k *knownServers) keepRecord() bool {
@@ -152,10 +168,15 @@ func (c *claim) nodeOf(ctx context.Context, r report) (client impl.Redis, addres
 	return c.redis, ""
 }
 
-// meetServer lists an unknown server, and begins a recovery wait if it has replaced a known one.
+// meetServer lists an unknown server, and begins a recovery wait if it has replaced a known one. If it cannot
+// find that out, as when another shard is down, it lists the server after a lease, when any former holder has stopped.
 func (c *claim) meetServer(ctx context.Context, r report) error {
 	client, address := c.nodeOf(ctx, r)
 	s := c.newKnownServer(r, address)
+	if c.hasOutlastedLease(c.servers.firstMet(s)) {
+		c.servers.add(s, nil)
+		return nil
+	}
 	var replaced []string
 	for _, other := range c.servers.others(s) {
 		successor, err := c.successorOf(ctx, client, other)
@@ -190,3 +211,6 @@ func (c *claim) successorOf(ctx context.Context, client impl.Redis, s knownServe
 	_, r := splitReport(reply)
 	return r.process(), err
 }
+
+// hasOutlastedLease reports whether a lease that had begun by some time is over.
+func (c *claim) hasOutlastedLease(begun time.Time) bool { return c.runtime.Since(begun) > c.Lease }
