@@ -5,6 +5,8 @@ import (
 	"crypto/sha256"
 	"errors"
 	"os"
+	"slices"
+	"strings"
 	"sync"
 
 	"github.com/nats-io/nats-server/v2/server"
@@ -70,9 +72,20 @@ func logIn(servers string, options ...nats.Option) (*nats.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	nc, err := nats.Connect(servers, append(options, nats.Nkey(key.public, key.pair.Sign))...)
-	if errors.Is(err, nats.ErrNkeysNotSupported) {
+	withKey := append(slices.Clip(options), nats.Nkey(key.public, key.pair.Sign))
+	nc, err := nats.Connect(servers, withKey...)
+	if err == nil {
+		return nc, nil
+	}
+	// The error is only that of the last server, which may be down.
+	sendsNoChallenge := func(server string) bool {
+		probe, err := nats.Connect(server, append(slices.Clip(withKey), nats.NoCallbacksAfterClientClose())...)
+		probe.Close()
+		return errors.Is(err, nats.ErrNkeysNotSupported)
+	}
+	members := strings.Split(servers, ",")
+	if errors.Is(err, nats.ErrNkeysNotSupported) || len(members) > 1 && slices.ContainsFunc(members, sendsNoChallenge) {
 		return nats.Connect(servers, append(options, nats.Token(token))...)
 	}
-	return nc, err
+	return nil, err
 }

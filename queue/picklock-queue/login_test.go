@@ -3,6 +3,7 @@ package main
 import (
 	"io"
 	"net"
+	"slices"
 	"strings"
 	"testing"
 
@@ -58,7 +59,9 @@ func TestExistingServerGetsItsToken(t *testing.T) {
 		t.Fatal("the server does not start")
 	}
 	// The second address refuses connections, and must not hide what the first has said.
-	for _, servers := range []string{s.ClientURL(), s.ClientURL() + ",nats://127.0.0.1:" + freePort(t)} {
+	// The client shuffles the two, so that case is repeated.
+	withDeadMember := slices.Repeat([]string{s.ClientURL() + ",nats://127.0.0.1:" + freePort(t)}, 8)
+	for _, servers := range append(withDeadMember, s.ClientURL()) {
 		for token, admits := range map[string]bool{"sesame": true, "guess": false} {
 			t.Setenv(tokenVariable, token)
 			ends := make(chan error, 4)
