@@ -215,6 +215,17 @@ func TestWritersLoseNothing(t *testing.T) {
 	}
 }
 
+func TestResultNamedAfterItsScenarioIsNoInput(t *testing.T) {
+	long.ForChange(t)
+	dir := t.TempDir()
+	for range 2 {
+		said, code := finish(t, processIn(t, dir, "hunt dead-record --out dead-record"+quickHunt))
+		if code != cli.ExitViolation {
+			t.Fatalf("it exits %d: %s", code, said)
+		}
+	}
+}
+
 func TestPrintingEndsQuietly(t *testing.T) {
 	for _, line := range []string{"list dead-record", "export testdata/run", "check testdata/run --result-format json"} {
 		_, usual := finish(t, processIn(t, ".", line))

@@ -17,10 +17,19 @@ import (
 // inputFlags name a file or a directory that the command reads, as its arguments can.
 var inputFlags = []string{"against", "baseline", "faults", "in", "profile", "trace"}
 
-// readInDirectory are the files that commands read in the directory of a run, a campaign or a Go package.
-var readInDirectory = []string{
+// takeScenarios are the commands whose arguments are scenarios. A directory with such a name is not read.
+var takeScenarios = []string{"run", "hunt", "sweep", "envelope", "compare", "strategies"}
+
+// inResult are the files that commands read in the directory of a run or a campaign.
+var inResult = []string{
 	HistoryFile, TraceFile, VerdictFile, search.ReplayFile, scenarios.ScenarioFile, "campaign.json", "results.jsonl",
-	"campaign/*.json*", "campaign/shard-*/*.json*", "*.go",
+	"campaign/campaign.json", "campaign/results.jsonl", "campaign/shard-*/campaign.json", "campaign/shard-*/results.jsonl",
+}
+
+// input is a path that the command line names, with the patterns of the files that are read if it is a directory.
+type input struct {
+	path     string
+	contents []string
 }
 
 // ProtectInputs keeps the command's outputs from replacing the files that it reads. A missing one is left to its
@@ -32,12 +41,12 @@ func ProtectInputs(cmd *cobra.Command, args []string) {
 			h.releases = append(h.releases, disk.Protect(info))
 		}
 	}
-	for _, name := range namedInputs(cmd, args) {
-		protect(os.Stat(name))
-		for _, pattern := range readInDirectory {
-			files, _ := fs.Glob(os.DirFS(name), pattern) // the patterns are valid
+	for _, in := range namedInputs(cmd, args) {
+		protect(os.Stat(in.path))
+		for _, pattern := range in.contents {
+			files, _ := fs.Glob(os.DirFS(in.path), pattern) // the patterns are valid
 			for _, file := range files {
-				protect(os.Stat(filepath.Join(name, file)))
+				protect(os.Stat(filepath.Join(in.path, file)))
 			}
 		}
 	}
@@ -47,7 +56,7 @@ func ProtectInputs(cmd *cobra.Command, args []string) {
 	}
 }
 
-func namedInputs(cmd *cobra.Command, args []string) []string {
+func namedInputs(cmd *cobra.Command, args []string) (all []input) {
 	value := func(name string) string {
 		flag := cmd.Flags().Lookup(name)
 		if flag == nil {
@@ -55,19 +64,33 @@ func namedInputs(cmd *cobra.Command, args []string) []string {
 		}
 		return flag.Value.String()
 	}
-	names := slices.Clone(args)
+	add := func(contents []string, paths ...string) {
+		for _, path := range paths {
+			if path != "" {
+				all = append(all, input{path, contents})
+			}
+		}
+	}
 	for _, arg := range args {
-		names = append(names, strings.Split(arg, ",")...) // compare takes lists
+		if slices.Contains(takeScenarios, cmd.Name()) {
+			add(nil, append(strings.Split(arg, ","), arg)...) // compare takes lists
+		} else {
+			add(inResult, arg)
+		}
 	}
 	for _, flag := range inputFlags {
-		names = append(names, value(flag))
+		if flag == "in" {
+			add([]string{"*.go"}, value(flag))
+		} else {
+			add(inResult, value(flag))
+		}
 	}
 	if value("baseline") == "" {
-		names = append(names, value("write-baseline")) // it is then the baseline too
+		add(nil, value("write-baseline")) // it is then the baseline too
 	}
 	if value("pinned") != "" {
 		cases, _ := search.Pinned(value("pinned"))
-		names = append(names, cases...)
+		add(inResult, cases...)
 	}
-	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
+	return all
 }
