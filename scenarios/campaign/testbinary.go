@@ -56,6 +56,8 @@ type Description struct {
 	Known []impl.KnownDefect `json:",omitempty"`
 	// Confined is as in impl.Entry.
 	Confined bool `json:",omitempty"`
+	// Guest is as in impl.Entry.
+	Guest bool `json:",omitempty"`
 	// RacesUnchecked says that it is Go code in a build without the race detector.
 	RacesUnchecked bool `json:",omitempty"`
 	// Draft says what the user has yet to fill in. Such an adapter can fail, but it cannot pass.
@@ -68,7 +70,7 @@ type Description struct {
 func DescriptionOf(e impl.Entry, servers int, lease time.Duration) Description {
 	return Description{
 		Name: e.Name, Backend: e.Backend, Guarantees: e.Guarantees, Servers: servers, Lease: lease, Strict: e.Strict,
-		Confined: e.Confined, Known: e.Known,
+		Confined: e.Confined, Known: e.Known, Guest: e.Guest,
 	}
 }
 
@@ -112,7 +114,7 @@ func (d *Description) Load(word string) (*scenarios.Scenario, error) {
 func (d *Description) entry() *impl.Entry {
 	return &impl.Entry{
 		Name: d.Name, Backend: d.Backend, Guarantees: d.Guarantees, Library: true, Servers: d.Servers > 1,
-		Lease: d.Lease, Strict: d.Strict, Known: d.Known,
+		Lease: d.Lease, Strict: d.Strict, Known: d.Known, Guest: d.Guest,
 		New: func(impl.Environment, impl.Settings) (impl.Lock, error) {
 			return nil, errors.New("the lock is in another program") // see TestBinary
 		},
