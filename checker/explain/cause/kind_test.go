@@ -46,7 +46,8 @@ func TestClockNamesNeedTheRerun(t *testing.T) {
 func TestKindsOfAJobDoNotSpeakOfALocksMethods(t *testing.T) {
 	ofLock := regexp.MustCompile(`Extend|\bhold\b|a holder's key|(of )?the lock('s| panics| exits| outlive)`)
 	// These need a call or a declaration that only a lock has.
-	cannot := regexp.MustCompile(`/(extend|reentry|cut-short|not-refreshed|inherited|refused|stopped|interrupted|context)$`)
+	cannot := regexp.MustCompile(
+		`/(extend|reentry|cut-short|not-refreshed|inherited|refused|stopped|interrupted|context)$`)
 	job := explainerOf(&history.Header{Job: &history.Job{}})
 	for _, k := range slices.Concat(leakRows, overlapRows, codeRows) {
 		if about := job.worded(k).About; ofLock.MatchString(about) && !cannot.MatchString(k.Name) {

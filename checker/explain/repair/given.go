@@ -118,3 +118,12 @@ func renewalFailed(f cause.Facts) bool {
 }
 
 func endedInFailure(f cause.Facts) bool { return f.FailureBeforeSilence() != nil }
+
+// beganOnOldVote is true if the work fits into a lease, but not into what was left of one server's when the work began.
+func beganOnOldVote(f cause.Facts) bool {
+	set, work, h := f.Find(cause.TTLSet), f.Find(cause.Working), &f.History.Header
+	if f.Log.Servers < 2 || set == nil || work == nil || h.Job == nil || h.Job.Longest > h.Lease {
+		return false
+	}
+	return work.Event.Time-set.Request.Sent > h.Lease-h.Job.Longest && work.To-work.Event.Time <= h.Job.Longest
+}

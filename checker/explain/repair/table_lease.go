@@ -19,6 +19,8 @@ var leaseRepairs = []Repair{
 		"overlap/outlived/not-renewed",
 		[]step{
 			on(shortTTL, sendTheLease),
+			given(oldVote, "Count the lease from the oldest vote of the majority, and work only if enough of it is left. "+
+				"Give back the votes of an attempt that has failed."),
 			given(loopBlocked, unblockTheLoop),
 			on(renewsTooLate, "The renewal comes after the TTL has ended. Renew every third of the TTL, also while a "+
 				"piece of work runs."),

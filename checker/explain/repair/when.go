@@ -97,6 +97,7 @@ var (
 	missedLoss     = cites(cause.Missed, "the hold went on after a renewal had found its key gone")
 	unbalanced     = cites(cause.Unbalanced, "a permit was not returned")
 	lateStart      = cites(cause.HeldUp, "a request held up work that would have fitted into the lease")
+	oldVote        = &sign{"old-vote", "a server's vote was too old for the work when that began", beganOnOldVote}
 	lateTimeout    = &sign{"late-timeout", "the client gave up a lost request, but late", hungUntilTimeout}
 	renewerEnded   = &sign{"renewer-ended", "no renewer was left after a failed renewal", endedAfterError}
 	renewerHangs   = &sign{"renewer-hangs", "a renewal had no reply", mayHaveTimedOut}

@@ -44,7 +44,7 @@ func TestEveryDisturbanceMakesAFile(t *testing.T) {
 		Role: "winner", Name: "SET", Kind: RequestStep, Request: "request #1 of acquire #1", Lock: WritesLock, Leased: true,
 		Copies: []string{"request #2 of acquire #1", "request #3 of acquire #1"},
 	}
-	read := Step{Role: "winner", Name: "GET", Kind: RequestStep, Request: "request #4 of acquire #1", Leased: true, Begin: 1}
+	read := Step{Role: "winner", Name: "GET", Kind: RequestStep, Request: "acquire #2", Leased: true, Begin: 1}
 	onThree := impl.Entry{Library: true, Backend: scenarios.RedisMachine, Guarantees: enumeratedJob}
 	writeCases(t, onThree, &Survey{Version: SurveyVersion, Steps: []Step{grant, read}}, met)
 	if len(met) != len(disturbances)+len(uses)+1 {

@@ -28,6 +28,6 @@ var unhelpedRows = []row{
 	},
 	{
 		design: votingJob, bug: "keeps its votes", step: "winner/SET/split", suite: "job-steps",
-		defect: "overlap/outlived/not-renewed", blames: "billing.take",
+		defect: "overlap/outlived/not-renewed", blames: "billing.take", says: "from the oldest vote",
 	},
 }
