@@ -152,8 +152,8 @@ func TestRehearse(t *testing.T) {
 
 func TestApplicationClassesBesideALock(t *testing.T) {
 	for file, text := range map[string]string{
-		"lock.py":  pythonLock + pythonJob,
-		"lock.mjs": "export const lock = () => {}, job = () => {}, leader = () => {};",
+		"lock.py":  pythonLock + "class Job:\n  name = 'a record, with nothing to call'\n",
+		"lock.mjs": "export const lock = () => {}, job = {}, jobs = () => {};",
 	} {
 		if s := start(t, prepare(t, File{Path: writeFile(t, file, text)})); len(s.Locks) != 1 {
 			t.Errorf("%s has %d locks, want 1", file, len(s.Locks))

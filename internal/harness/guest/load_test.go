@@ -54,6 +54,8 @@ func TestFilesThatCannotBeLoaded(t *testing.T) {
 		{"empty.js", "", `exports no function named lock`},
 		{"typo.js", "export const lock = () => {}, options = {ttl: 1}", `^lock: unknown option "ttl"; known: `},
 		{"nolongest.py", pythonJob + "  lease = 30", `^Job: the Job has no longest: .*\(times are in seconds\)$`},
+		{"beside.py", pythonLock + pythonJob + "  lease = 30", `^Job: the Job has no longest`},
+		{"beside.mjs", "export const lock = () => {}, job = () => {}, options = {lease: 3000}", `^job: .* no longest`},
 		{"millis.py", pythonJob + "  lease, longest = 900000, 5", `^Job: the Job's lease is 250h0m0s: .*in seconds\)$`},
 		{"text.py", pythonJob + "  lease, longest = 30, '2m'", `^Job: longest is '2m': want a number of seconds`},
 		{"stop.py", pythonJob + "  lease, longest, stop = 30, 5, True", `^Job: unknown option "stop"; did you mean "stops"`},
