@@ -118,6 +118,9 @@ func (c *call) section(held context.Context, locks ...*lock) error {
 	}
 	c.afterAcquire(held, locks[0])
 	defer c.beforeRelease(c.ctx, locks[0])
+	if c.wasHeldUp(locks) {
+		return errLost
+	}
 	if err := c.work(held, locks); err != nil {
 		return err
 	}
@@ -129,6 +132,14 @@ func (c *call) section(held context.Context, locks ...*lock) error {
 		return c.write(c.ctx)
 	}
 	return nil
+}
+
+// wasHeldUp reports whether the requests since the grant have left too little of a lease for the work. A program that
+// renews in the background has its own ways to notice that.
+func (c *call) wasHeldUp(locks []*lock) bool {
+	return c.OnRedis() && !c.Has("watchdog", "stops") && slices.ContainsFunc(locks, func(l *lock) bool {
+		return time.Until(l.deadline()) < min(longest(c.Point), l.granted()*7/10)
+	})
 }
 
 // hasTime reports whether a piece of work fits into the leases. It only matters with several servers: one of them can
