@@ -9,6 +9,7 @@ from ..slicing import project, rewrite, stubs
 from . import effects, stublocks
 from .adapter import Findings, Line
 from .keyspace import Key
+from .target import Target
 from .trial import Call, Trial, place
 
 _USUAL_LEASE = 60
