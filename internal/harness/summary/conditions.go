@@ -76,9 +76,7 @@ func (p *pass) timeLimit() string {
 	g := p.lock.Guarantees
 	switch {
 	case p.subject == subject.Job:
-		return fmt.Sprintf("each call of the protected work must end within %s, as %s declares, and all its calls in one "+
-			"run within the lease of %s unless the job renews its lock", span(g.Job.Longest), p.program.Option("Longest"),
-			span(p.lock.Lease))
+		return p.workLimit()
 	case p.subject == subject.Loop:
 		return "only the calls of the duty count as leading; what a former leader does between them was not checked"
 	case p.leniency.AssumedDeadline && p.leniency.Informed:
@@ -93,6 +91,18 @@ func (p *pass) timeLimit() string {
 		return "the caller must stop its work at the lock's deadline or loss signal, as the test's callers do"
 	}
 	return ""
+}
+
+// workLimit names the lease unless the lock is known to outlast it, as a session does.
+func (p *pass) workLimit() string {
+	longest := p.lock.Guarantees.Job.Longest
+	text := fmt.Sprintf("each call of the protected work must end within %s, as %s declares", span(longest),
+		p.program.Option("Longest"))
+	if p.lock.Backend == scenarios.ZooKeeperMachine || longest > p.lock.Lease {
+		return text
+	}
+	return text + ", and all its calls in one run within the lease of " + span(p.lock.Lease) +
+		" unless the job renews its lock"
 }
 
 // usableLease has a number only if the lock declares one lease for all its holds.

@@ -46,6 +46,8 @@ func TestConditionsApplyToTheProgram(t *testing.T) {
 		{passOf("python/Job", job(impl.Job{}), campaign.Tally{}), "declare `every`", "two holders"},
 		{passOf("python/Job", job(impl.Job{Every: time.Hour}), campaign.Tally{}), "within 2m", "`every`"},
 		{passOf("TestLock", impl.Guarantees{}, both), "in any case within 7.9s", "deadline"},
+		{passOf("TestJob", job(impl.Job{}), campaign.Tally{}), "within 2m", "lease"},
+		{passOf("TestJob", impl.Guarantees{Job: impl.Job{Longest: time.Second}}, campaign.Tally{}), "lease of 8s", "2m"},
 		{expected, "breaks a guarantee in contention", "accepted"},
 		{passOf("TestJob", job(impl.Job{Concurrent: true}), campaign.Tally{}), "declare `Every`", "`Concurrent`"},
 		{passOf("TestPay", job(impl.Job{Invariant: true}), campaign.Tally{}), "declare `Concurrent`", "`Every`"},
