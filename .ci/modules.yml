@@ -1,4 +1,4 @@
-# The linters for the modules beside the main one. lint_module in setup.sh leaves out code that predates this check.
+# The linters for the modules beside the main one. lint_modules in setup.sh leaves out code that predates this check.
 version: "2"
 
 run:

@@ -25,8 +25,6 @@ build() {
 packages() {
 	apt_install chromium iproute2 junit5 libcurator-recipes-java liblogback-java libxml2-utils redis-server shellcheck \
 		zookeeper
-	# Delve has to be as new as Go, and neither Debian's nor conda-forge's is.
-	GOBIN=$tools/bin go install github.com/go-delve/delve/cmd/dlv@v1.28.0
 	pip_install "$python_tests" -r examples/guests/python/requirements.txt
 
 	# The guests' libraries go into a copy, so nothing is left in the tree.
@@ -61,14 +59,15 @@ is_shown() {
 	}
 }
 
-# lint_module DIRECTORY: in the modules beside the main one, only code that is newer than their check is linted.
-lint_module() {
-	local linter patch config=$PWD/.ci/modules.yml
+# lint_modules DIRECTORY...: in the modules beside the main one, only code that is newer than their check is linted.
+# They share a workspace, since each run of the linter analyzes all of picklock and its dependencies.
+lint_modules() {
+	local linter work modules=("${@/#/$PWD/}")
 	linter=$(go -C internal/dev/lint tool -n golangci-lint)
-	patch=$(mktemp -p "$scratch")
-	# Only a diff of the whole repository shows a file that has moved into the module.
-	git diff --find-renames -l0 f77446a -- '*.go' | sed -e 's|^+++ b/|+++ b/../|' -e "s|^+++ b/\.\./$1/|+++ b/|" >"$patch"
-	(cd "$1" && "$linter" run --config "$config" --new-from-patch "$patch")
+	work=$(mktemp -d -p "$scratch")
+	go -C "$work" work init "${modules[@]}"
+	git diff --find-renames -l0 f77446a -- '*.go' >"$work/patch"
+	GOWORK=$work/go.work "$linter" run --config .ci/modules.yml --new-from-patch "$work/patch" "${modules[@]/%//...}"
 }
 
 apt_install() {
