@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/repair"
 	"github.com/picklock-dev/picklock/checker/history"
@@ -120,7 +121,7 @@ func Draft(dir string, run Run) error {
 	if page.Story != nil {
 		page.Story.Defect, page.Story.Rating = run.Defect, run.Rating
 		onZooKeeper := run.Evidence != nil && run.Evidence.ZooKeeper
-		page.Story.Fix = cmp.Or(run.Fix, repair.Usual(run.Defect, onZooKeeper))
+		page.Story.Fix = cmp.Or(run.Fix, cause.UsualFix(run.Defect, onZooKeeper))
 		page.Story.CodeFile, page.Story.Code = repair.CodeFor(run.Defect, onZooKeeper)
 	}
 	if run.Hash != 0 {

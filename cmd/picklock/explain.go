@@ -65,7 +65,7 @@ func explain(cmd *cobra.Command, args []string, only explainFilter) error {
 	for _, word := range args {
 		var page strings.Builder
 		name, err := completeName(word, all)
-		if err == nil && only.variant != "" && repair.Select(name, only.variant) == nil {
+		if err == nil && only.variant != "" && cause.SelectVariants(name, only.variant) == nil {
 			return cli.Usage("--variant %q: %s has no such fix; copy it from the failure, or leave it out", only.variant, name)
 		}
 		if err == nil {
@@ -150,17 +150,15 @@ func completeName(word string, all []string) (string, error) {
 
 func writeExplanation(out io.Writer, name string, only explainFilter) {
 	fmt.Fprintf(out, "%s\n\n", visible.Line(name))
-	for _, kind := range cause.Table() {
-		if _, rest, _ := strings.Cut(kind.Name, "/"); name == kind.Name || name == kind.Also+"/"+rest {
-			table.Wrap(out, "What: ", "      ", strings.ToUpper(kind.About[:1])+kind.About[1:]+".")
-		}
+	if kind := cause.Lookup(name); kind != nil && kind.About != "" {
+		table.Wrap(out, "What: ", "      ", strings.ToUpper(kind.About[:1])+kind.About[1:]+".")
 	}
-	table.Wrap(out, "Why:  ", "      ", repair.Of(name).Why)
+	table.Wrap(out, "Why:  ", "      ", cause.RepairOf(name).Why)
 	if only.variant == "" {
-		writeVariants(out, repair.Variants(name))
+		writeVariants(out, cause.Variants(name))
 	} else {
 		var texts []string
-		for _, v := range repair.Select(name, only.variant) {
+		for _, v := range cause.SelectVariants(name, only.variant) {
 			texts = append(texts, v.Text)
 		}
 		table.Wrap(out, "Fix:  ", "      ", strings.Join(texts, " "))
@@ -185,9 +183,9 @@ func writeExcerpts(out io.Writer, name, only string) {
 	}
 }
 
-func writeVariants(out io.Writer, variants []repair.Variant) {
+func writeVariants(out io.Writer, variants []cause.Variant) {
 	if len(variants) == 0 {
-		variants = []repair.Variant{{Text: repair.NoFix}}
+		variants = []cause.Variant{{Text: cause.NoFix}}
 	}
 	if len(variants) == 1 && variants[0].When == "" {
 		table.Wrap(out, "Fix:  ", "      ", variants[0].Text)

@@ -25,29 +25,6 @@ const (
 	factsOnly = "what the run shows"
 )
 
-// The facts that only say what a request or a server did, and those that only say that an event happened. The others
-// relate events, or say what did not happen.
-var (
-	ofEntry = []cause.Fact{
-		cause.Wrote, cause.Deleted, cause.Changed, cause.TTLSet, cause.Expired, cause.SessionExpired, cause.Gone,
-		cause.Replied, cause.Unsuccessful, cause.Read, cause.LostRace, cause.Notified, cause.Listened, cause.LetGo,
-		cause.Renewed, cause.NextRenewal,
-	}
-	ofEvent = []cause.Fact{
-		cause.Fault, cause.Returned, cause.Faulted, cause.Preceded, cause.Acquired, cause.Interrupted, cause.Unnoticed,
-		cause.Crashed, cause.LossSignal, cause.Token, cause.Worked, cause.WorkEnded, cause.CallEnded, cause.DidDuty,
-		cause.LateDuty, cause.Stopped, cause.Broken,
-	}
-)
-
-// weights put some facts before the others in a short cause, and some behind them. Other facts refer to the key of
-// Stayed as "it".
-var weights = map[cause.Fact]int{
-	cause.NeedsClock: 1, cause.Preempted: 1, cause.Declined: 1, cause.Starved: 1, cause.Held: 1, cause.Silent: 1,
-	cause.NoRenewal: 1, cause.Stayed: 2, cause.Fault: -1, cause.WaitsAt: -1, cause.RenewalPeriod: -1, cause.LeaseRan: -1,
-	cause.Overdue: 1, cause.HeldUp: 1, cause.ContextEnded: 2,
-}
-
 // partsOf returns the headline of a cause and the clauses to word. The violation says all about an abort.
 func partsOf(c cause.Cause) (headline string, clauses []cause.Clause) {
 	aborted := slices.ContainsFunc(c.Clauses, func(x cause.Clause) bool { return x.Fact == cause.Aborted })
@@ -75,7 +52,7 @@ func (d *dataLog) facts(clauses []cause.Clause, steps []ranked) (facts []Fact) {
 		}
 		if f.Step == 0 {
 			candidates = append(candidates, len(facts))
-			weight[len(facts)] = weights[kind]
+			weight[len(facts)] = sentences[kind].weight
 		}
 		facts = append(facts, f)
 	}
@@ -97,10 +74,10 @@ func stepOf(c cause.Clause, steps []ranked) int {
 	isAccess := c.Fact == cause.DataRead || c.Fact == cause.DataWrite
 	for i := range steps {
 		s := &steps[i]
-		if (isAccess || slices.Contains(ofEntry, c.Fact)) && slices.Contains(s.entries, c.Request) {
+		if (isAccess || sentences[c.Fact].repeats == entryStep) && slices.Contains(s.entries, c.Request) {
 			return s.Number
 		}
-		if (isAccess && c.Request == nil || slices.Contains(ofEvent, c.Fact)) &&
+		if (isAccess && c.Request == nil || sentences[c.Fact].repeats == eventStep) &&
 			(s.Event == c.Event.Index || s.returned == c.Event.Index) {
 			return s.Number
 		}

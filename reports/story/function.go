@@ -6,11 +6,9 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
-	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // This file words what happens to a job or a leader loop. Their users wrote no Lock and no Unlock, so a request goes by
@@ -110,72 +108,6 @@ func site(s Source) string {
 		return ""
 	}
 	return " (" + s.String() + ")"
-}
-
-// ofFunction words the facts of jobs and loops, and those of locks that speak of calls.
-func (w wording) ofFunction() string {
-	subject, e, at := w.t.voice.Name, w.Clause.Event, site(Source(w.Clause.Source))
-	switch w.Fact {
-	case cause.Outdated:
-		return w.say("%s last read %s at %s, and %s wrote it at %s", w.Request, w.Value, w.Request.Time, w.Other,
-			w.Other.Time)
-	case cause.Acquired, cause.Worked:
-		return w.say("%s began the work at %s", w.thread(), e.Time) + site(sourceOf(w.Log.Entered[e.Index]))
-	case cause.WroteToFew:
-		return w.say("%s began the work at %s with the lock on only %d of %d servers%s", w.thread(), e.Time, w.Count,
-			w.Log.Servers, at)
-	case cause.Unlocked:
-		if w.Member != "" {
-			return w.say("%s began the work at %s%s without the lock %s", w.thread(), e.Time, at, w.short(w.Member))
-		}
-		return w.say("%s began the work at %s%s without the lock", w.thread(), e.Time, at)
-	case cause.Working, cause.Held:
-		return w.say("%s was still working at %s", w.thread(), w.To) + site(sourceOf(w.Log.Entered[e.Index]))
-	case cause.WorkEnded:
-		if e.Command == history.WorkFailed {
-			return w.say("%s's work failed at %s", w.thread(), e.Time)
-		}
-		return w.say("%s's work was cancelled at %s", w.thread(), e.Time)
-	case cause.CallEnded, cause.Skipped, cause.SkippedDue:
-		text := w.say("%s's %s returned at %s", w.thread(), subject, e.Time)
-		if w.Fact != cause.CallEnded {
-			text += " without having worked"
-		}
-		if e.Error != "" {
-			text += fmt.Sprintf(", with the error %q", clip(e.Error, 100))
-		}
-		return text
-	case cause.NotReturned:
-		return w.say("the call that %s began at %s had not returned by %s", w.thread(), w.t.c.Events[e.CallID-1].Time, w.To)
-	case cause.WaitsAt:
-		if e != nil {
-			return w.say("%s was waiting at %s when the run ended", w.thread(), Source(w.Clause.Source))
-		}
-	case cause.Repeated:
-		return w.say("%s sent %d requests %s", w.Request.Client, w.Count, quantity.Span(w.From, w.To))
-	case cause.Marked:
-		return "the work of that call had ended by then"
-	case cause.LetGo:
-		return w.say("%s deleted its own %s at %s", w.Request, w.Value, w.Request.Time)
-	case cause.SentNothing:
-		if w.From == w.To {
-			return w.say("no request had left %s since the call", w.thread())
-		}
-		return w.say("%s sent no request after %s and before %s", w.thread(), w.From, w.To)
-	case cause.OnlyRead:
-		return w.say("%s only read%s after %s and before %s", w.thread(), at, w.From, w.To)
-	case cause.LeftAlone:
-		return w.say("%s sent no further request for %s before %s", w.thread(), w.Value, w.To)
-	case cause.Renewed, cause.Refreshed:
-		return w.say("%s renewed %s for %s at %s", w.Request, w.Value, w.Value.Value.TTL, w.Request.Time)
-	case cause.DidDuty, cause.LateDuty:
-		return w.say("%s did the duty at %s%s", w.thread(), e.Time, at)
-	case cause.NotOwner:
-		return w.say("%s did the duty at %s%s, when the server had %s from %s", w.thread(), e.Time, at, w.Value, w.Other)
-	case cause.Stopped:
-		return w.say("%s was told to stop at %s", w.thread(), e.Time)
-	}
-	return w.ofHandler()
 }
 
 // isFunctionWait reports whether a violation is a time in which a job or a loop got nothing done.

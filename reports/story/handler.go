@@ -36,28 +36,3 @@ var guardWords = map[int]string{
 	cause.WithLock: ", with the lock", cause.WithoutLock: ", without the lock",
 	cause.AfterLoss: ", after its lock had ended",
 }
-
-// ofHandler words the facts about concurrent calls and their data.
-func (w wording) ofHandler() string {
-	e, at := w.Clause.Event, site(Source(w.Clause.Source))
-	switch w.Fact {
-	case cause.SharedLock:
-		if w.To != 0 {
-			return w.say("%s began the work at %s%s; at %s the server had %s from %s", w.thread(), e.Time, at, w.To, w.Value,
-				w.Other)
-		}
-		return w.say("%s began the work at %s%s, when the server had %s from %s", w.thread(), e.Time, at, w.Value, w.Other)
-	case cause.DataRead, cause.DataWrite:
-		did := map[cause.Fact]string{cause.DataRead: "read", cause.DataWrite: "wrote"}[w.Fact]
-		if w.Request != nil {
-			return w.say("%s %s %s at %s", w.Request, did, w.short(w.Member), w.To) + guardWords[w.Count]
-		}
-		if e.Wait > 0 {
-			did += " an earlier value of"
-		}
-		return w.say("%s %s %s at %s%s", w.thread(), did, w.short(w.Member), w.To, at) + guardWords[w.Count]
-	case cause.Broken:
-		return "the invariant" + at + " then failed"
-	}
-	return ""
-}

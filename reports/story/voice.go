@@ -12,9 +12,8 @@ type voice struct {
 
 	// labels take precedence over the common ones.
 	labels map[string]string
-	// step and clause word what only this subject has. They return false and "" for anything else.
-	step   func(*teller, int, *ranked) bool
-	clause func(wording) string
+	// step words what only this subject has. It returns false for anything else.
+	step func(*teller, int, *ranked) bool
 	// method names a call, and methodOf the call that sent a request.
 	method   func(*teller, *history.Event) string
 	methodOf func(*dataLog, *ledger.Entry) string
@@ -28,12 +27,11 @@ func voiceOf(h *history.Header) voice {
 	lock := voice{
 		Subject: s,
 		step:    func(*teller, int, *ranked) bool { return false },
-		clause:  func(wording) string { return "" },
 		method:  (*teller).lockMethod, methodOf: (*dataLog).lockMethod,
 		sender: (*dataLog).lockSender, request: wording.lockRequest,
 	}
 	application := voice{
-		Subject: s, labels: functionLabels, step: (*teller).functionStep, clause: wording.ofFunction,
+		Subject: s, labels: functionLabels, step: (*teller).functionStep,
 		method:   func(*teller, *history.Event) string { return "the " + s.Name },
 		methodOf: func(*dataLog, *ledger.Entry) string { return "" },
 		sender:   (*dataLog).functionSender,
@@ -45,4 +43,3 @@ func voiceOf(h *history.Header) voice {
 func (t *teller) method(invoke *history.Event) string { return t.voice.method(t, invoke) }
 func (d *dataLog) method(e *ledger.Entry) string      { return d.t.voice.methodOf(d, e) }
 func (d *dataLog) sender(e *ledger.Entry) string      { return d.t.voice.sender(d, e) }
-func (w wording) ofSubject() string                   { return w.t.voice.clause(w) }

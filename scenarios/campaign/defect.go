@@ -32,7 +32,7 @@ type Defect struct {
 	Clues    repair.Clues      `json:"clues,omitzero"`
 	// Fix is the advice that fits the facts of the run. It is "" if the run left no evidence.
 	Fix string `json:"fix,omitempty"`
-	// FixID is the repair.Program.Selector of that advice.
+	// FixID is the cause.Program.Selector of that advice.
 	FixID string `json:"fix_id,omitempty"`
 	tally.First
 	Hash     uint64           `json:"hash,omitempty"`

@@ -19,7 +19,7 @@ func (d *Defect) assess(outcome *runner.Outcome, v checker.Violation) (race *cau
 		explained := data.Explain(v)
 		facts = explained.Clauses
 		d.Clues = repair.CluesOf(data, v, facts)
-		program := repair.Observed(data.Facts(cause.Violated{Property: d.Property, Violation: v}, explained))
+		program := cause.Observed(data.Facts(cause.Violated{Property: d.Property, Violation: v}, explained))
 		d.Fix, d.FixID = program.Fix(d.Name), program.Selector(d.Name)
 	}
 	counts := func(p checker.Property) bool { return slices.Contains(d.Properties, p) }

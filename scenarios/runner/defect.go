@@ -7,7 +7,6 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
-	"github.com/picklock-dev/picklock/checker/explain/repair"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 )
 
@@ -83,7 +82,7 @@ func (o *Outcome) namer() func(cause.Violated) Choice {
 		}
 		facts := data.Facts(v, c)
 		choice.Defect = c.Defect(v.Property, v.Violation)
-		choice.Defect = choice.Defect.With(repair.MistakeOf(choice.Defect.Name, facts))
+		choice.Defect = choice.Defect.With(cause.MistakeOf(choice.Defect.Name, facts))
 		if f := choice.Finding; f != nil && !o.Timeline.Header.Opaque {
 			choice.Defect = cause.OfPattern(v.Property, v.Violation, f.Mechanism.Name, f.Mechanism.About)
 			choice.Defect.Source = c.Source

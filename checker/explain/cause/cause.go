@@ -1,9 +1,12 @@
-// Package cause explains a violation by facts from the ledger, and names the defect that they show.
+// Package cause explains a violation by facts from the ledger, names the defect that they show, and chooses its fix.
 //
 // [Data.Explain] works in three steps. A finder for the kind of violation lists what the ledger has recorded about it,
-// as typed [Clause] values. Then the first row of the table in names.go whose condition holds for those clauses gives
-// the name. No row is a default: facts that fit none are reported without a name. Last, further facts can tell which
-// [Flaw] is behind the name. Reports only word the clauses, and package verify checks each against the evidence.
+// as typed [Clause] values. Then the first [Kind] in names.go whose facts are all there gives the name. No Kind is a
+// default: facts that fit none are reported without a name. Last, further facts can tell which [Flaw] is behind the
+// name. Reports only word the clauses, and package verify checks each against the evidence.
+//
+// The files defects_*.go have one Kind for each defect, with its headline and its fixes. A fix is printed only if the
+// run shows its premises, which the files fix_*.go define and observe.
 package cause
 
 import (
@@ -41,7 +44,7 @@ func Join(tl *checker.Timeline, lock string, log *evidence.Log) *Data {
 // Cause explains one violation.
 type Cause struct {
 	Clauses []Clause
-	// Kind is the row whose condition the clauses satisfy; nil if there is none.
+	// Kind is the defect whose facts the clauses have; nil if there is none.
 	Kind *Kind
 	// Flaw is the bug; nil if the facts show none. FlawClauses tell it from the others that can have the name of Kind.
 	// They have no part in the name.
@@ -55,6 +58,7 @@ type Cause struct {
 	// Grants are those that overlap.
 	Grants []*ledger.Grant
 
+	headline string
 	// shown are the writes of the holders, which a counterexample needs although no clause may cite them.
 	shown []*ledger.Entry
 	// shape and clockSuspected are for the rerun without clock faults.
@@ -66,15 +70,19 @@ type Cause struct {
 }
 
 // Headline says what the flaw is, in the words of the run's subject; "" if there is none.
-func (c Cause) Headline() string {
+func (c Cause) Headline() string { return c.headline }
+
+func (d *Data) headline(v checker.Violation, c Cause) string {
 	switch {
 	case c.Flaw == nil:
 		return ""
-	case c.Kind != nil && c.Flaw == c.Kind.flaw:
-		return c.Kind.About
+	case c.hasFlawOfKind():
+		return c.Kind.headline(d.Facts(Violated{Violation: v}, c))
 	}
 	return c.Flaw.Headline
 }
+
+func (c Cause) hasFlawOfKind() bool { return c.Kind != nil && c.Flaw == &c.Kind.flaw }
 
 // Entries lists the requests and server events that the cause cites.
 func (c Cause) Entries() []*ledger.Entry {
@@ -140,16 +148,14 @@ func (d *Data) Explain(v checker.Violation) Cause {
 	if isFallback && c.Kind == nil && c.Flaw != nil {
 		c.Clauses = nil // the last replies say nothing beside a flaw
 	}
-	c.Kind, c.Exact = d.subject.worded(c.Kind), a.exactSignature(c, blamed)
-	if c.Kind != nil && c.Kind.Name == "overlap/unlocked/refused" && blamed.Request.OnlyReads() {
-		c.Kind.About = "the work runs without the lock, after a read that found another's" // a read is never refused
-	}
+	c.Exact = a.exactSignature(c, blamed)
 	c.Clauses = append(c.Clauses, a.vainAttempt(c.Clauses)...)
 	c.Clauses = append(c.Clauses, a.preemptions()...)
 	c.FlawClauses = append(c.FlawClauses, a.uncitedFailure(c.Clauses)...)
 	if race := ThreadRace(d.History, c.Clauses); race != nil && Abort(d.History) == nil {
 		c.Source = race.Source
 	}
+	c.headline = d.headline(v, c)
 	for _, g := range a.grants {
 		for _, w := range g.Writes {
 			c.shown = append(c.shown, w.By, w.Writer)

@@ -14,7 +14,7 @@ func TestNames(t *testing.T) {
 	names := cause.Names()
 	for i, name := range names {
 		if !regexp.MustCompile(`^[a-z]+/[a-z-]+/[a-z-]+$`).MatchString(name) || slices.Contains(names[:i], name) ||
-			!slices.Contains(cause.Classes(), strings.Split(name, "/")[0]) || !cause.HasCause(name) {
+			!slices.Contains(cause.Classes(), cause.Class(strings.Split(name, "/")[0])) || !cause.HasCause(name) {
 			t.Errorf("%s is malformed or there twice", name)
 		}
 	}

@@ -8,65 +8,79 @@ import (
 	"github.com/picklock-dev/picklock/checker/measure"
 )
 
-// The first parts of names.
+// Class is the first part of a name, and the set of the names that begin with it.
+type Class string
+
+// The classes.
 const (
-	classOverlap = "overlap"
-	classLease   = "lease"
-	classStuck   = "stuck"
-	classErrors  = "errors"
-	classToken   = "token"
-	classOrder   = "order"
-	classCode    = "code"
-	classQuery   = "query"
-	classLeader  = "leader"
-	classPeriod  = "period"
-	classData    = "data"
+	OverlapClass Class = "overlap"
+	LeaseClass   Class = "lease"
+	StuckClass   Class = "stuck"
+	ErrorsClass  Class = "errors"
+	TokenClass   Class = "token"
+	OrderClass   Class = "order"
+	CodeClass    Class = "code"
+	QueryClass   Class = "query"
+	LeaderClass  Class = "leader"
+	PeriodClass  Class = "period"
+	DataClass    Class = "data"
 )
 
+// Includes implements Set.
+func (c Class) Includes(name string) bool { return strings.HasPrefix(name, string(c)+"/") }
+
+// Unnamed is the violations of the class whose facts fit no Kind.
+func (c Class) Unnamed() Family { return Family(c + "/" + unknown) }
+
+// UnnamedOf narrows Unnamed to one kind of violation.
+func (c Class) UnnamedOf(violation string) Set {
+	return setFunc(func(name string) bool { return name == string(c.Unnamed())+"/"+violation })
+}
+
 // classOf sorts violations by what a user sees.
-func classOf(p checker.Property, kind string) string {
+func classOf(p checker.Property, kind string) Class {
 	switch {
 	case kind == checker.KindTurns, kind == checker.KindLeaderChanged, kind == checker.KindDutyAfterStop,
 		kind == checker.KindNoDuty:
-		return classLeader
+		return LeaderClass
 	case kind == checker.KindErrors, kind == checker.KindHolderRefused, kind == checker.KindIllegalDenial,
 		p == checker.Errors, p == checker.TruthfulRefusal:
-		return classErrors
+		return ErrorsClass
 	case kind == checker.KindIllegalQuery:
-		return classQuery
+		return QueryClass
 	case p == checker.OncePerPeriod, p == checker.EveryPeriod:
-		return classPeriod
+		return PeriodClass
 	case p == checker.Invariant:
-		return classData
+		return DataClass
 	case p == checker.LockCode:
-		return classCode
+		return CodeClass
 	case p == checker.Renewal, p == checker.Clobber, kind == checker.KindLostExtended:
-		return classLease
+		return LeaseClass
 	case p == checker.TokenOrder, p == checker.ResourceFenced, p == measure.TokenRefused:
-		return classToken
+		return TokenClass
 	case p == checker.Order, p == checker.Starvation:
-		return classOrder
+		return OrderClass
 	case checker.Liveness.Covers(p), p == checker.PhantomEffect, p == measure.Stuck:
-		return classStuck
+		return StuckClass
 	}
-	return classOverlap
+	return OverlapClass
 }
 
 // Classes lists the first parts of names.
-func Classes() []string {
-	return []string{
-		classOverlap, classLease, classStuck, classErrors, classToken, classOrder, classCode, classQuery, classLeader,
-		classPeriod, classData,
+func Classes() []Class {
+	return []Class{
+		OverlapClass, LeaseClass, StuckClass, ErrorsClass, TokenClass, OrderClass, CodeClass, QueryClass, LeaderClass,
+		PeriodClass, DataClass,
 	}
 }
 
-// The second parts of names that have no row: the facts fit none, or a built-in lock shows a bug pattern.
+// The second parts of the names in Unnamed and Patterns.
 const (
 	unknown = "unknown"
 	pattern = "pattern"
 )
 
-// Names lists the names that have a row.
+// Names lists the names of the defects that have a Kind.
 func Names() (names []string) {
 	for _, k := range table {
 		if names = append(names, k.Name); k.Also != "" {
@@ -79,9 +93,9 @@ func Names() (names []string) {
 // Known reports whether a defect can have a name. The details of unknown causes and of patterns are not checked.
 func Known(name string) bool {
 	parts := strings.Split(name, "/")
-	return slices.Contains(Names(), name) || len(parts) == 3 && slices.Contains(Classes(), parts[0]) &&
+	return slices.Contains(Names(), name) || len(parts) == 3 && slices.Contains(Classes(), Class(parts[0])) &&
 		(parts[1] == unknown || parts[1] == pattern) && parts[2] != ""
 }
 
 // HasCause reports whether a name says more than what was violated.
-func HasCause(name string) bool { return !strings.Contains(name, "/"+unknown+"/") }
+func HasCause(name string) bool { return !Unnamed.Includes(name) }

@@ -26,7 +26,8 @@ type Clause struct {
 	Source evidence.Frame
 }
 
-// Fact is the type of a clause. A new one needs a sentence in reports/story and a check in internal/dev/verify.
+// Fact is the type of a clause. A new one needs a row in reports/story/sentences.go and a check in
+// internal/dev/verify.
 type Fact string
 
 // Facts about the servers' data. Value is the version that the change has made.

@@ -36,7 +36,7 @@ func (d Defect) Site() string {
 // Defect names the cause of a violation. Facts that fit no name are grouped by the kind of violation.
 func (c Cause) Defect(p checker.Property, v checker.Violation) Defect {
 	class := classOf(p, v.Kind)
-	name := class + "/" + unknown + "/" + v.Kind
+	name := string(class.Unnamed()) + "/" + v.Kind
 	if c.Kind != nil {
 		name = c.Kind.nameIn(class)
 	}
@@ -46,8 +46,15 @@ func (c Cause) Defect(p checker.Property, v checker.Violation) Defect {
 
 // OfPattern is the defect of a built-in lock, whose decoded data shows a bug pattern.
 func OfPattern(p checker.Property, v checker.Violation, name, about string) Defect {
-	return Defect{Name: classOf(p, v.Kind) + "/" + pattern + "/" + name, About: about, Signature: Unattributed}
+	name = string(classOf(p, v.Kind)) + "/" + pattern + "/" + name
+	return Defect{Name: name, About: about, Signature: Unattributed}
 }
+
+// The ways in which a lock fails without a history, for OfCrash.
+const (
+	DataRace = "data-race"
+	Leak     = "leak"
+)
 
 // OfCrash is the defect of a run that has no violation to explain: lockcode.Spin, DataRace or Leak. Any other kind
 // says that the process died.

@@ -68,12 +68,12 @@ func firstOf(rules ...rule) *diagnosis {
 }
 
 // blamesRival has the names which say that an acquire took a holder's key. That can have been its right.
-const blamesRival = "overlap/overwritten/acquire overlap/overwritten/getset overlap/deleted/acquire"
+var blamesRival = AnyOf(OverlapOverwrittenAcquire, OverlapOverwrittenGetSet, OverlapDeletedAcquire)
 
 // diagnose gives a named cause its flaw.
 func (d *Data) diagnose(v checker.Violation, c *Cause) {
 	if c.Kind != nil {
-		c.Flaw = c.Kind.flaw
+		c.Flaw = &c.Kind.flaw
 	}
 	r := &run{Facts: d.Facts(Violated{Violation: v}, *c), explained: *c, at: StateTime(v)}
 	if d.header.Function() != "" || len(v.Processes) == 0 || r.Has(Aborted, Starved, Overdue, ContextEnded) {
@@ -89,8 +89,8 @@ func (d *Data) diagnose(v checker.Violation, c *Cause) {
 		return
 	}
 	c.Flaw, c.FlawClauses, c.decisive = x.Flaw, x.facts, x.decisive
-	if x.Name != "" && r.isNamed(blamesRival) {
-		c.sparesRival, c.Kind = true, kindNamed(x.Name)
+	if x.Kind != nil && r.isNamed(blamesRival) {
+		c.sparesRival, c.Kind = true, x.Kind
 		c.Source, c.Signature = x.facts[0].Source, d.signature(&x.facts[0])
 	}
 	if x.source != nil {
@@ -98,7 +98,6 @@ func (d *Data) diagnose(v checker.Violation, c *Cause) {
 	}
 }
 
-// isNamed takes the patterns of Matches.
-func (r *run) isNamed(patterns string) bool {
-	return r.explained.Kind != nil && Matches(patterns, r.explained.Kind.Name)
+func (r *run) isNamed(names ...Set) bool {
+	return r.explained.Kind != nil && AnyOf(names...).Includes(r.explained.Kind.Name)
 }

@@ -1,9 +1,7 @@
 package cause
 
 import (
-	"path"
 	"slices"
-	"strings"
 
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
 )
@@ -26,7 +24,7 @@ func (d *Data) Facts(v Violated, c Cause) Facts { return Facts{d, v, c.Clauses, 
 // FlawBeyond returns the flaw if the violation has a name, and the flaw is not that name's own; otherwise nil.
 func (f Facts) FlawBeyond(name string) *Flaw {
 	c := f.cause
-	if c.Flaw == nil || c.Kind != nil && c.Flaw == c.Kind.flaw || c.Defect(f.Property, f.Violation).Name != name {
+	if c.Flaw == nil || c.hasFlawOfKind() || c.Defect(f.Property, f.Violation).Name != name {
 		return nil
 	}
 	return c.Flaw
@@ -43,12 +41,4 @@ func (f Facts) Find(fact Fact, roles ...ledger.Role) *Clause {
 // Has reports whether a clause has one of the facts.
 func (f Facts) Has(facts ...Fact) bool {
 	return slices.ContainsFunc(f.Clauses, func(c Clause) bool { return slices.Contains(facts, c.Fact) })
-}
-
-// Matches reports whether a name fits one of some patterns. Spaces separate them, and "*" stands for a part of a name.
-func Matches(patterns, name string) bool {
-	return slices.ContainsFunc(strings.Fields(patterns), func(pattern string) bool {
-		matched, _ := path.Match(pattern, name)
-		return matched
-	})
 }

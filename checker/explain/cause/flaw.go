@@ -1,19 +1,17 @@
 package cause
 
-import "slices"
-
 // Flaw is the same for all runs with one bug: two runs have one flaw if one repair removes both.
 //
 // The name of a defect says what became of the data, and that is not always one flaw. An acquire can succeed without a
 // key because its time was up, or because its request failed. And a holder without a deadline can lose its key to a TTL
-// or to a rival's GETSET. Users accept defects by their names, so those stay. Each row of names.go is a flaw, and the
-// flaws below split or join them. Package repair has their fixes.
+// or to a rival's GETSET. Users accept defects by their names, so those stay. Each Kind is a flaw, and the
+// flaws below split or join them. Their fixes are in fix_flaws.go.
 type Flaw struct {
 	Headline string
 	Culprit  Culprit
-	// Name is the defect that is about this flaw; "" if it shows under several. A run gets this name in place of one that
-	// would blame the rival.
-	Name string
+	// Kind is the defect that is about this flaw; nil if it shows under several. A run gets its name in place of one
+	// that would blame the rival.
+	Kind *Kind
 }
 
 // Culprit is what a flaw blames.
@@ -36,7 +34,7 @@ var (
 		Headline: "a waiter whose predecessor has left enters without listing the queue again",
 	}
 	DisconnectEnters = &Flaw{Headline: "a waiter whose connection breaks reports success"}
-	OwnNodeUnchecked = named("overlap/unchecked/own-node")
+	OwnNodeUnchecked = &OverlapUncheckedOwnNode.flaw
 	MismatchedReply  = &Flaw{Headline: "an acquire takes the late reply to an earlier call for its own"}
 	ReentryUnchecked = &Flaw{Headline: "a re-acquire succeeds although the lock has passed to another client"}
 )
@@ -45,24 +43,24 @@ var (
 var (
 	OutlivesLease = &Flaw{
 		Headline: "a holder outlives its lease, with neither a deadline nor a loss signal",
-		Culprit:  DesignOfLock, Name: "overlap/expired/deadline",
+		Culprit:  DesignOfLock, Kind: OverlapExpiredDeadline,
 	}
-	LateLeaseSignal       = &Flaw{Headline: lateSignal, Culprit: DesignOfLock, Name: "overlap/expired/deadline"}
+	LateLeaseSignal       = &Flaw{Headline: lateSignal, Culprit: DesignOfLock, Kind: OverlapExpiredDeadline}
 	DeadlineOutlastsLease = &Flaw{
-		Headline: "a holder's deadline is later than the end of its lease", Name: "overlap/expired/deadline",
+		Headline: "a holder's deadline is later than the end of its lease", Kind: OverlapExpiredDeadline,
 	}
 	OutlivesSession = &Flaw{
 		Headline: "a holder outlives its session, with neither a deadline nor a loss signal",
-		Culprit:  DesignOfLock, Name: "overlap/expired/session",
+		Culprit:  DesignOfLock, Kind: OverlapExpiredSession,
 	}
-	LateSessionSignal = &Flaw{Headline: lateSignal, Culprit: DesignOfLock, Name: "overlap/expired/session"}
+	LateSessionSignal = &Flaw{Headline: lateSignal, Culprit: DesignOfLock, Kind: OverlapExpiredSession}
 	LateDeadline      = &Flaw{
-		Headline: "a holder's deadline is later than the expiry of its session", Name: "overlap/expired/session",
+		Headline: "a holder's deadline is later than the expiry of its session", Kind: OverlapExpiredSession,
 	}
-	GetSetRace     = named("overlap/overwritten/getset")
-	ForeignRelease = named("overlap/deleted/release")
-	SkewedClock    = named("overlap/expired/clock")
-	StaleTimestamp = named("overlap/expired/old-timestamp")
+	GetSetRace     = &OverlapOverwrittenGetSet.flaw
+	ForeignRelease = &OverlapDeletedRelease.flaw
+	SkewedClock    = &OverlapExpiredClock.flaw
+	StaleTimestamp = &OverlapExpiredOldTimestamp.flaw
 	AdoptsOldNode  = &Flaw{
 		Headline: "an acquire succeeds through a node of an earlier session, which then expires", Culprit: DesignOfLock,
 	}
@@ -71,12 +69,12 @@ var (
 
 // The flaws that leave a lock stuck.
 var (
-	LostWakeUp    = named("stuck/asleep/notified")
-	AbandonedData = named("stuck/leaked/abandoned")
-	OrphanedData  = named("stuck/leaked/lost-reply")
-	WedgedHandle  = named("errors/handle/failed-release")
+	LostWakeUp    = &StuckAsleepNotified.flaw
+	AbandonedData = &StuckLeakedAbandoned.flaw
+	OrphanedData  = &StuckLeakedLostReply.flaw
+	WedgedHandle  = &ErrorsHandleFailedRelease.flaw
 	UnmadeRelease = &Flaw{
-		Headline: "a release ends after a failed request, and leaves the key or node", Name: "stuck/leaked/failed-release",
+		Headline: "a release ends after a failed request, and leaves the key or node", Kind: StuckLeakedFailedRelease,
 	}
 	DeadConnection = &Flaw{
 		Headline: "a client keeps using a connection that has failed or timed out", Culprit: DesignOfLock,
@@ -97,15 +95,15 @@ var (
 // What a server can do to any lock.
 var (
 	ServerLosesHold = &Flaw{
-		Headline: "the server loses a holder's key or node", Culprit: Server, Name: "overlap/lost/server",
+		Headline: "the server loses a holder's key or node", Culprit: Server, Kind: OverlapLostServer,
 	}
 	ReplicaLacksHold = &Flaw{
 		Headline: "a promoted replica does not have the holder's key or its renewal", Culprit: Server,
-		Name: "overlap/lost/failover",
+		Kind: OverlapLostFailover,
 	}
 	ServerClockSteps = &Flaw{
 		Headline: "the server's clock jumps or runs fast, and ends a lease early", Culprit: Server,
-		Name: "overlap/expired/clock",
+		Kind: OverlapExpiredClock,
 	}
 	ServerEndsSession  = &Flaw{Headline: "the server expires a session before its timeout", Culprit: Server}
 	ServerListsOldNode = &Flaw{
@@ -114,15 +112,8 @@ var (
 	ServerLosesTokens  = &Flaw{Headline: "fencing tokens do not rise after the server has lost data", Culprit: Server}
 	ServerLosesSession = &Flaw{
 		Headline: "the server loses its data, and no longer serves its clients' sessions", Culprit: Server,
-		Name: "stuck/lost/server",
+		Kind: StuckLostServer,
 	}
 )
 
 const lateSignal = "a holder gets no loss signal before a rival enters"
-
-func kindNamed(name string) *Kind {
-	return table[slices.IndexFunc(table, func(k *Kind) bool { return k.Name == name })]
-}
-
-// named is the flaw of a row of names.go.
-func named(defect string) *Flaw { return kindNamed(defect).flaw }

@@ -129,7 +129,7 @@ func (o overlap) expiredLease() *diagnosis {
 	holder := o.breach.Holder
 	grant := o.Result(holder.Op)
 	if !o.isLeaseOver(p.began, p.ended) {
-		if o.History.Header.Excuses() && o.isNamed("overlap/unrenewed/too-late") {
+		if o.History.Header.Excuses() && o.isNamed(OverlapUnrenewedTooLate) {
 			return nil // a gate has excused the server's clock, and the renewal is late without it too
 		}
 		return cmp.Or(o.wrongServerClock(p), o.skewedClients())
@@ -155,7 +155,7 @@ func (o overlap) expiredLease() *diagnosis {
 // of the clock of one of the two that is large enough.
 func (o overlap) skewedClients() *diagnosis {
 	own, takeover := o.breach.Own, o.breach.Change.By
-	if !o.isNamed("overlap/overwritten/acquire overlap/deleted/acquire") || !o.Succeeded(takeover.Op) {
+	if !o.isNamed(OverlapOverwrittenAcquire, OverlapDeletedAcquire) || !o.Succeeded(takeover.Op) {
 		return nil
 	}
 	read := o.DecidingRead(takeover, own.Key)
@@ -171,7 +171,7 @@ func (o overlap) skewedClients() *diagnosis {
 }
 
 // unsetTTLs are the defects of a call that should have given its holder a longer lease.
-const unsetTTLs = "overlap/expired/inherited overlap/expired/not-refreshed overlap/expired/cut-short"
+var unsetTTLs = AnyOf(OverlapExpiredInherited, OverlapExpiredNotRefreshed, OverlapExpiredCutShort)
 
 // wasKeptFromRenewing reports whether a fault, and no bug of the renewal, has let a lease run out.
 func (o overlap) wasKeptFromRenewing(p *passing) bool {
@@ -180,6 +180,6 @@ func (o overlap) wasKeptFromRenewing(p *passing) bool {
 	}
 	last := o.Find(Replied, ledger.Renewal)
 	isInForce := func(i impact.Impact) bool { return !i.ChangesClock() && i.InForceSince(p.ended) }
-	return last != nil && !last.Request.Answered(last.To) && o.isNamed("overlap/unrenewed/unanswered") ||
+	return last != nil && !last.Request.Answered(last.To) && o.isNamed(OverlapUnrenewedUnanswered) ||
 		o.faults.Until(p.ended).Reaching(o.Machine(o.breach.Holder.Process)).Has(isInForce)
 }

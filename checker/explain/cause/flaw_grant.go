@@ -46,7 +46,7 @@ func (o overlap) unearnedGrant() *diagnosis {
 	return nil
 }
 
-const outOfTurn = "overlap/unchecked/no-write overlap/unchecked/wake-up overlap/unchecked/order overlap/unchecked/limit"
+var outOfTurn = AnyOf(OverlapUncheckedNoWrite, OverlapUncheckedWakeUp, OverlapUncheckedOrder, OverlapUncheckedLimit)
 
 func (r *run) acquireOf(g *ledger.Grant) acquire {
 	a := acquire{run: r, op: g.Op, call: r.Invocation(g.Op), grant: r.Result(g.Op), last: g.Last}

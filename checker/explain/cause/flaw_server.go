@@ -13,9 +13,9 @@ import (
 func (o overlap) lostByServer() *diagnosis {
 	b := o.breach
 	switch {
-	case o.isNamed("overlap/lost/failover"):
+	case o.isNamed(OverlapLostFailover):
 		return found(ReplicaLacksHold)
-	case o.isNamed("overlap/lost/server"):
+	case o.isNamed(OverlapLostServer):
 		return found(ServerLosesHold)
 	case o.explained.Kind != nil && !o.Has(LostRace):
 		return nil

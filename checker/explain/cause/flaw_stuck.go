@@ -20,7 +20,7 @@ func (r *run) ofStuck() *diagnosis {
 // leftByCall looks at the requests of a lock that hides their failures behind a successful call.
 func (r *run) leftByCall() *diagnosis {
 	stayed, release := r.Find(Stayed), r.Find(Returned, ledger.Release)
-	if !r.isNamed("stuck/leaked/release stuck/leaked/failed-release") {
+	if !r.isNamed(StuckLeakedRelease, StuckLeakedFailedRelease) {
 		return nil
 	}
 	write, key := stayed.Request, stayed.Value.Key
@@ -42,7 +42,7 @@ func (r *run) leftByCall() *diagnosis {
 
 // wedgedByRelease leaves out why the release has failed, since the handle has to recover from any such failure.
 func (r *run) wedgedByRelease() *diagnosis {
-	if !r.isNamed("errors/handle/lost-hold") || r.Find(Returned, ledger.Release) == nil || !r.Has(Silent) {
+	if !r.isNamed(ErrorsHandleLostHold) || r.Find(Returned, ledger.Release) == nil || !r.Has(Silent) {
 		return nil
 	}
 	return found(WedgedHandle)
@@ -51,7 +51,7 @@ func (r *run) wedgedByRelease() *diagnosis {
 // lostWakeUp finds that a waiter had got its notification, whatever else has happened to its session.
 func (r *run) lostWakeUp() *diagnosis {
 	silent := r.Find(Silent)
-	if !r.isNamed("stuck/asleep/session") || silent == nil || silent.Request == nil {
+	if !r.isNamed(StuckAsleepSession) || silent == nil || silent.Request == nil {
 		return nil
 	}
 	push := r.notification(silent.Request, r.at)

@@ -28,7 +28,7 @@ func (r *run) ofTokens() *diagnosis {
 	switch {
 	case r.header.Checks != nil && !r.header.Checks.Fenced:
 		return found(NoTokens, earlier)
-	case earlier.Event.Token == 0, later.Event.Token > earlier.Event.Token, r.isNamed("token/counted/on-client"):
+	case earlier.Event.Token == 0, later.Event.Token > earlier.Event.Token, r.isNamed(TokenCountedOnClient):
 		return nil
 	case lost:
 		return found(ServerLosesTokens, Clause{Fact: DataLost, From: loss}, earlier, later)

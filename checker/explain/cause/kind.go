@@ -6,49 +6,87 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
+	"github.com/picklock-dev/picklock/checker/facts/subject"
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
-// Kind is a row of the table of defects.
+// Kind is a defect or a warning, with all that picklock says about it.
 type Kind struct {
-	// Name is "violation/cause/detail".
+	// Name is "violation/cause/detail", or one word for a warning.
 	Name string
-	// Also is a second violation with which the same cause and detail occur, or "".
-	Also  string
+	// Also is a second class of violations with which the same cause and detail occur, or "".
+	Also Class
+	// About is the headline. It may say only what each alternative of needs shows.
 	About string
+	// Repair is shared with other kinds only if one change removes them all.
+	Repair *Repair
+	// FixedInPlace says that the fix goes into the call that the cause blames. Other kinds can blame either party of a
+	// conflict, or a caller that only suffers from the bug.
+	FixedInPlace bool
 
-	conditions []condition // one of them must hold
-	flaw       *Flaw
+	// aboutWork replaces About for a job or a loop, which has calls, and no holds or methods.
+	aboutWork string
+	// headlines say more than About. The first whose premises the run shows replaces it.
+	headlines []step
+	needs     alternatives
+	flaw      Flaw
 }
 
-// Table lists the kinds in the order in which they are tried.
-func Table() []*Kind { return slices.Clone(table) }
-
-func row(name, about string, needs ...need) *Kind {
-	return &Kind{Name: name, About: about, conditions: []condition{needs}, flaw: &Flaw{Headline: about, Name: name}}
+func define(k Kind) *Kind {
+	k.flaw = Flaw{Headline: k.About, Kind: &k}
+	if k.Repair.id == "" {
+		k.Repair.id = k.Name
+		if k.Also != "" {
+			_, k.Repair.id, _ = strings.Cut(k.Name, "/")
+		}
+	}
+	return &k
 }
 
-// leaseRow is a kind that may end a hold early without letting a rival in.
-func leaseRow(name, about string, needs ...need) *Kind {
-	return row(name, about, needs...).also(classLease)
-}
+// byName is how entries, journals and command lines get from a name to its value.
+var byName = func() map[string]*Kind {
+	kinds := map[string]*Kind{}
+	for _, k := range slices.Concat(table, warnings) {
+		kinds[k.Name], kinds[k.nameIn(k.Also)] = k, k
+	}
+	return kinds
+}()
 
-func (k *Kind) also(class string) *Kind {
-	k.Also = class
-	return k
-}
-
-func (k *Kind) or(needs ...need) *Kind {
-	k.conditions = append(k.conditions, needs)
-	return k
-}
+// Lookup finds a defect or a warning by its name; nil if there is none.
+func Lookup(name string) *Kind { return byName[name] }
 
 // nameIn is the kind's name for a class of violations.
-func (k *Kind) nameIn(class string) string {
-	if _, rest, _ := strings.Cut(k.Name, "/"); class == k.Also {
-		return class + "/" + rest
+func (k *Kind) nameIn(class Class) string {
+	if _, rest, _ := strings.Cut(k.Name, "/"); class != "" && class == k.Also {
+		return string(class) + "/" + rest
 	}
 	return k.Name
+}
+
+// Includes implements Set.
+func (k *Kind) Includes(name string) bool { return name == k.Name || name == k.nameIn(k.Also) }
+
+// In is the one of the kind's two names that is in a class.
+func (k *Kind) In(class Class) Set {
+	return setFunc(func(name string) bool { return name == k.nameIn(class) })
+}
+
+// headline words the kind for one run.
+func (k *Kind) headline(f Facts) string {
+	if k.headlines != nil {
+		p := Observed(f)
+		if i := slices.IndexFunc(k.headlines, p.suits); i >= 0 {
+			return p.spell(k.headlines[i].text)
+		}
+	}
+	return k.aboutFor(subject.Of(f.header))
+}
+
+func (k *Kind) aboutFor(s *subject.Subject) string {
+	if s == subject.Lock || k.aboutWork == "" {
+		return k.About
+	}
+	return strings.ReplaceAll(k.aboutWork, "[subject]", s.Name)
 }
 
 // name finds the first kind whose condition some clauses satisfy, and the clause to blame. Without a kind that is the
@@ -57,7 +95,7 @@ func (d *Data) name(clauses []Clause) (*Kind, *Clause) { return nameOf(d.header,
 
 func nameOf(h *history.Header, clauses []Clause) (*Kind, *Clause) {
 	for _, k := range table {
-		for _, c := range k.conditions {
+		for _, c := range k.needs {
 			if c.holds(h, clauses) {
 				return k, c[0].find(h, clauses)
 			}
@@ -71,7 +109,14 @@ func nameOf(h *history.Header, clauses []Clause) (*Kind, *Clause) {
 	return nil, nil
 }
 
-// condition is a list of needs that must all be met.
+// alternatives are conditions of which one must hold.
+type alternatives []condition
+
+func when(needs ...need) alternatives { return alternatives{needs} }
+
+func (a alternatives) or(needs ...need) alternatives { return append(a, needs) }
+
+// condition is a list of needs that must all be met. The first is blamed.
 type condition []need
 
 func (c condition) holds(h *history.Header, clauses []Clause) bool {

@@ -7,12 +7,13 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
+	"github.com/picklock-dev/picklock/checker/facts/subject"
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
 func TestNoRowIsADefault(t *testing.T) {
 	for _, k := range table {
-		for _, c := range k.conditions {
+		for _, c := range k.needs {
 			if len(c) == 0 || c[0].absent {
 				t.Errorf("%s needs no fact to blame", k.Name)
 			}
@@ -48,9 +49,9 @@ func TestKindsOfAJobDoNotSpeakOfALocksMethods(t *testing.T) {
 	// These need a call or a declaration that only a lock has.
 	cannot := regexp.MustCompile(
 		`/(extend|reentry|cut-short|not-refreshed|inherited|refused|stopped|interrupted|context)$`)
-	job := explainerOf(&history.Header{Job: &history.Job{}})
-	for _, k := range slices.Concat(leakRows, overlapRows, codeRows) {
-		if about := job.worded(k).About; ofLock.MatchString(about) && !cannot.MatchString(k.Name) {
+	for _, k := range table[slices.Index(table, StuckLeakedForeign):] {
+		isOfCalls := slices.Index(table, k) >= slices.Index(table, StuckOpenPolling) && !CodeClass.Includes(k.Name)
+		if about := k.aboutFor(subject.Job); !isOfCalls && ofLock.MatchString(about) && !cannot.MatchString(k.Name) {
 			t.Errorf("%s: %s", k.Name, about)
 		}
 	}

@@ -6,7 +6,7 @@ import "strings"
 // as in "loop [after release]". Entries list these words, so they are never renamed.
 type Mistake string
 
-// The mistakes. Package repair says which facts show each.
+// The mistakes. The steps of a Repair say which facts show each.
 const (
 	AfterRelease  Mistake = "after release"
 	DeletedByPeer Mistake = "deleted by a rival"

@@ -8,6 +8,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
 	"github.com/picklock-dev/picklock/checker/facts/keys"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
 // Clues are facts of a run that its defect's name does not tell, and that decide which repair it needs.
@@ -43,7 +44,7 @@ func CluesOf(data *cause.Data, v checker.Violation, facts []cause.Clause) Clues 
 	}
 	f := cause.Facts{Data: data, Clauses: facts}
 	return Clues{
-		Disconnected: lostItsConnection(f), LocalError: localError(f),
+		Disconnected: f.LostItsConnection(), LocalError: localError(f),
 		NoTTL: slices.ContainsFunc(data.State(at), endless),
 		Taken: slices.ContainsFunc(data.Entries, func(e *ledger.Entry) bool {
 			return e.IsRequest() && e.Time <= at && slices.ContainsFunc(e.Versions, taken)
@@ -62,4 +63,14 @@ func CluesOf(data *cause.Data, v checker.Violation, facts []cause.Clause) Clues 
 		}),
 		Fenced: job != nil && job.Fenced,
 	}
+}
+
+// localError is the error in which the calls of a client ended without a request; "" if they did not.
+func localError(f cause.Facts) string {
+	for _, c := range f.Clauses {
+		if (c.Fact == cause.Faulted || c.Fact == cause.FailedAgain) && f.Has(cause.Silent) {
+			return lockcode.KindOf(c.Event.Error)
+		}
+	}
+	return ""
 }

@@ -1,85 +1,149 @@
 package repair
 
 import (
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/severity"
 )
 
 // consequence says that one bug also shows under other names, which its repair then removes.
 type consequence struct {
-	from, names string
+	from, names cause.Set
 	// when compares a run of the first defect with one of such a name; nil = nothing more is asked.
 	when func(origin, run Run) bool
 }
 
 var consequences = []consequence{
 	// A name without a cause has no repair of its own.
-	{from: "overlap/*/* lease/*/* leader/two/* leader/changed/* leader/stopped/*", names: unnamedBreaches},
-	{from: "stuck/*/* leader/none/* errors/handle/*", names: "stuck/unknown/* leader/unknown/no-duty"},
-	{from: "stuck/*/* errors/*/*", names: "errors/unknown/*"},
-	{from: "leader/unknown/turns", names: "leader/unknown/leader-changed"},
-	{from: "data/stale/*", names: "data/unknown/* data/stale/read"},
-	{from: "token/counted/*", names: "token/unknown/*"},
+	{
+		from: cause.AnyOf(
+			cause.OverlapClass, cause.LeaseClass, cause.LeaderTwo, cause.LeaderChanged, cause.LeaderStopped,
+		),
+		names: unnamedBreaches,
+	},
+	{
+		from:  cause.AnyOf(cause.StuckClass, cause.LeaderNone, cause.ErrorsHandle),
+		names: cause.AnyOf(cause.StuckClass.Unnamed(), cause.LeaderClass.UnnamedOf(checker.KindNoDuty)),
+	},
+	{from: cause.AnyOf(cause.StuckClass, cause.ErrorsClass), names: cause.ErrorsClass.Unnamed()},
+	{from: cause.LeaderClass.UnnamedOf(checker.KindTurns), names: cause.LeaderClass.UnnamedOf(checker.KindLeaderChanged)},
+	{from: cause.DataStale, names: cause.AnyOf(cause.DataClass.Unnamed(), cause.DataStaleRead)},
+	{from: cause.TokenCounted, names: cause.TokenClass.Unnamed()},
 
 	// What a lock was to protect goes wrong once it lets two in.
-	{from: "overlap/*/*", names: "errors/needless/release errors/needless/extend"},
-	{from: "overlap/unlocked/* overlap/unchecked/* overlap/outlived/* overlap/identity/*", names: "data/stale/read"},
-	{from: "overlap/deleted/* overlap/overwritten/*", names: "data/stale/* period/repeated/*", when: afterTakeover},
-	{from: "overlap/unlocked/* overlap/unchecked/* overlap/identity/*", names: "leader/two/not-owner", when: whileLeading},
-	{from: "overlap/*/* leader/changed/taken", names: "leader/two/not-owner", when: afterTakeover},
-	{from: "leader/stopped/duty", names: "leader/two/not-owner", when: afterStop},
-	{from: "overlap/outlived/*", names: "data/stale/lost-lock", when: notFenced},
-	{from: "overlap/unlocked/released", names: "data/stale/unlocked-write period/repeated/*"},
-	{from: "overlap/unlocked/other-key", names: "period/repeated/not-marked"},
-	{from: "overlap/unlocked/other-key", names: "overlap/unchecked/order", when: inSeparateQueues},
+	{from: cause.OverlapClass, names: cause.AnyOf(cause.ErrorsNeedlessRelease, cause.ErrorsNeedlessExtend)},
+	{
+		from:  cause.AnyOf(cause.OverlapUnlocked, cause.OverlapUnchecked, cause.OverlapOutlived, cause.OverlapIdentity),
+		names: cause.DataStaleRead,
+	},
+	{
+		from:  cause.AnyOf(cause.OverlapDeleted, cause.OverlapOverwritten),
+		names: cause.AnyOf(cause.DataStale, cause.PeriodRepeated),
+		when:  afterTakeover,
+	},
+	{
+		from:  cause.AnyOf(cause.OverlapUnlocked, cause.OverlapUnchecked, cause.OverlapIdentity),
+		names: cause.LeaderTwoNotOwner,
+		when:  whileLeading,
+	},
+	{from: cause.AnyOf(cause.OverlapClass, cause.LeaderChangedTaken), names: cause.LeaderTwoNotOwner, when: afterTakeover},
+	{from: cause.LeaderStoppedDuty, names: cause.LeaderTwoNotOwner, when: afterStop},
+	{from: cause.OverlapOutlived, names: cause.DataStaleLostLock, when: notFenced},
+	{from: cause.OverlapUnlockedReleased, names: cause.AnyOf(cause.DataStaleUnlockedWrite, cause.PeriodRepeated)},
+	{from: cause.OverlapUnlockedOtherKey, names: cause.PeriodRepeatedNotMarked},
+	{from: cause.OverlapUnlockedOtherKey, names: cause.OverlapUncheckedOrder, when: inSeparateQueues},
 
 	// One request gets its name from the kind of call that happened to send it.
-	{from: "overlap/deleted/*", names: "overlap/deleted/* leader/changed/taken", when: sameRequest},
-	{from: "overlap/overwritten/*", names: "overlap/overwritten/* overlap/expired/shortened", when: sameRequest},
-	{from: "code/panic/*", names: "code/panic/*", when: sameRequest},
-	{from: "overlap/deleted/release", names: "overlap/deleted/skip overlap/deleted/clean-up"},
-	{from: "overlap/identity/*", names: "overlap/deleted/* overlap/overwritten/re* " +
-		"overlap/overwritten/background overlap/unlocked/same-process */unchecked/extend lease/unchecked/*"},
+	{from: cause.OverlapDeleted, names: cause.AnyOf(cause.OverlapDeleted, cause.LeaderChangedTaken), when: sameRequest},
+	{
+		from:  cause.OverlapOverwritten,
+		names: cause.AnyOf(cause.OverlapOverwritten, cause.OverlapExpiredShortened),
+		when:  sameRequest,
+	},
+	{from: cause.CodePanic, names: cause.CodePanic, when: sameRequest},
+	{from: cause.OverlapDeletedRelease, names: cause.AnyOf(cause.OverlapDeletedSkip, cause.OverlapDeletedCleanUp)},
+	{
+		from: cause.OverlapIdentity,
+		names: cause.AnyOf(
+			cause.OverlapDeleted, cause.OverlapOverwrittenRenewal, cause.OverlapOverwrittenReentry,
+			cause.OverlapOverwrittenRelease, cause.OverlapOverwrittenBackground, cause.OverlapUnlockedSameProcess,
+			cause.OverlapUncheckedExtend, cause.LeaseUnchecked,
+		),
+	},
 
 	// An EXPIRE that is sent apart from its SET can be lost, or reach the next holder's key.
-	{from: "stuck/leaked/no-ttl", names: "overlap/overwritten/acquire overlap/expired/shortened", when: onlyTTL},
-	{from: "stuck/leaked/no-ttl", names: "stuck/leaked/refreshed"},
+	{
+		from:  cause.StuckLeakedNoTTL,
+		names: cause.AnyOf(cause.OverlapOverwrittenAcquire, cause.OverlapExpiredShortened),
+		when:  onlyTTL,
+	},
+	{from: cause.StuckLeakedNoTTL, names: cause.StuckLeakedRefreshed},
 
 	// A caller that goes on without a grant finds the server in any state.
-	{from: "overlap/unlocked/refused overlap/unlocked/error overlap/unchecked/no-write", names: "overlap/unchecked/*"},
-	{from: "overlap/unchecked/order overlap/unchecked/wake-up", names: "overlap/unchecked/limit"},
-	{from: "overlap/unchecked/own-node", names: "overlap/unlocked/lost"},
+	{
+		from:  cause.AnyOf(cause.OverlapUnlockedRefused, cause.OverlapUnlockedError, cause.OverlapUncheckedNoWrite),
+		names: cause.OverlapUnchecked,
+	},
+	{from: cause.AnyOf(cause.OverlapUncheckedOrder, cause.OverlapUncheckedWakeUp), names: cause.OverlapUncheckedLimit},
+	{from: cause.OverlapUncheckedOwnNode, names: cause.OverlapUnlockedLost},
 
 	// A lease that runs out is noticed in several ways.
-	{from: "overlap/outlived/not-renewed overlap/outlived/renewal-ended", names: "overlap/unlocked/lost"},
-	{from: "*/unrenewed/gave-up */unrenewed/stopped */unrenewed/never-started", names: "*/unrenewed/too-late"},
-	{from: "overlap/expired/short-ttl", names: "*/unrenewed/too-late overlap/expired/deadline"},
-	{from: "overlap/expired/clock", names: "overlap/deleted/acquire overlap/overwritten/acquire"},
-	{from: "overlap/outlived/renewal-ended", names: "overlap/outlived/not-renewed"},
+	{
+		from:  cause.AnyOf(cause.OverlapOutlivedNotRenewed, cause.OverlapOutlivedRenewalEnded),
+		names: cause.OverlapUnlockedLost,
+	},
+	{
+		from: cause.AnyOf(
+			cause.OverlapUnrenewedGaveUp, cause.OverlapUnrenewedStopped, cause.OverlapUnrenewedNeverStarted,
+		),
+		names: cause.OverlapUnrenewedTooLate,
+	},
+	{from: cause.OverlapExpiredShortTTL, names: cause.AnyOf(cause.OverlapUnrenewedTooLate, cause.OverlapExpiredDeadline)},
+	{from: cause.OverlapExpiredClock, names: cause.AnyOf(cause.OverlapDeletedAcquire, cause.OverlapOverwrittenAcquire)},
+	{from: cause.OverlapOutlivedRenewalEnded, names: cause.OverlapOutlivedNotRenewed},
 
 	// A client that cannot send fails in whichever call comes next.
-	{from: "errors/needless/acquire", names: "errors/handle/*", when: sameLocalError},
-	{from: "stuck/asleep/no-connection", names: "stuck/asleep/no-re* errors/handle/*", when: withoutConnection},
-	{from: "stuck/asleep/no-retry", names: "stuck/asleep/no-connection"},
+	{from: cause.ErrorsNeedlessAcquire, names: cause.ErrorsHandle, when: sameLocalError},
+	{
+		from: cause.StuckAsleepNoConnection,
+		names: cause.AnyOf(
+			cause.StuckAsleepNoReply, cause.StuckAsleepNoRetry, cause.StuckAsleepNoRequest, cause.ErrorsHandle,
+		),
+		when: withoutConnection,
+	},
+	{from: cause.StuckAsleepNoRetry, names: cause.StuckAsleepNoConnection},
 
 	// A lock that stays blocks whoever comes next.
-	{from: "stuck/left/* stuck/idle/marker", names: "period/skipped/*"},
-	{from: "stuck/leaked/no-ttl", names: blockedByKey, when: withoutTTL},
-	{from: "stuck/leaked/*", names: "errors/needless/acquire leader/none/late"},
-	{from: "stuck/leaked/abandoned stuck/leaked/lost-reply stuck/leaked/renewed", names: "leader/none/kept"},
-	{from: "stuck/leaked/renewed", names: "stuck/left/* stuck/leaked/release stuck/leaked/failed-release"},
-	{from: "stuck/leaked/refreshed", names: "stuck/left/returned stuck/left/skipped", when: withOwnToken},
-	{from: "stuck/leaked/late-retry", names: "stuck/leaked/abandoned"},
-	{from: "stuck/leaked/release", names: "stuck/leaked/failed-release"},
-	{from: "stuck/left/returned", names: "stuck/left/*", when: sameRelease},
-	{from: "stuck/left/failed-work", names: "stuck/left/cancelled", when: sameRelease},
-	{from: "stuck/left/cancelled", names: "stuck/left/skipped", when: afterFailedCall},
+	{from: cause.AnyOf(cause.StuckLeft, cause.StuckIdleMarker), names: cause.PeriodSkipped},
+	{from: cause.StuckLeakedNoTTL, names: blockedByKey, when: withoutTTL},
+	{from: cause.StuckLeaked, names: cause.AnyOf(cause.ErrorsNeedlessAcquire, cause.LeaderNoneLate)},
+	{
+		from:  cause.AnyOf(cause.StuckLeakedAbandoned, cause.StuckLeakedLostReply, cause.StuckLeakedRenewed),
+		names: cause.LeaderNoneKept,
+	},
+	{
+		from:  cause.StuckLeakedRenewed,
+		names: cause.AnyOf(cause.StuckLeft, cause.StuckLeakedRelease, cause.StuckLeakedFailedRelease),
+	},
+	{
+		from:  cause.StuckLeakedRefreshed,
+		names: cause.AnyOf(cause.StuckLeftReturned, cause.StuckLeftSkipped),
+		when:  withOwnToken,
+	},
+	{from: cause.StuckLeakedLateRetry, names: cause.StuckLeakedAbandoned},
+	{from: cause.StuckLeakedRelease, names: cause.StuckLeakedFailedRelease},
+	{from: cause.StuckLeftReturned, names: cause.StuckLeft, when: sameRelease},
+	{from: cause.StuckLeftFailedWork, names: cause.StuckLeftCancelled, when: sameRelease},
+	{from: cause.StuckLeftCancelled, names: cause.StuckLeftSkipped, when: afterFailedCall},
 }
 
-const (
-	unnamedBreaches = "overlap/unknown/* lease/unknown/* data/unknown/* period/unknown/* token/unknown/* " +
-		"errors/unknown/* stuck/unknown/unrecovered leader/unknown/turns leader/unknown/leader-changed"
-	blockedByKey = "stuck/idle/no-request stuck/left/skipped stuck/leaked/* leader/none/kept"
+var (
+	unnamedBreaches = cause.AnyOf(
+		cause.OverlapClass.Unnamed(), cause.LeaseClass.Unnamed(), cause.DataClass.Unnamed(), cause.PeriodClass.Unnamed(),
+		cause.TokenClass.Unnamed(), cause.ErrorsClass.Unnamed(), cause.StuckClass.UnnamedOf(checker.KindUnrecovered),
+		cause.LeaderClass.UnnamedOf(checker.KindTurns), cause.LeaderClass.UnnamedOf(checker.KindLeaderChanged),
+	)
+	blockedByKey = cause.AnyOf(cause.StuckIdleNoRequest, cause.StuckLeftSkipped, cause.StuckLeaked, cause.LeaderNoneKept)
 )
 
 func sameRequest(origin, run Run) bool { return run.Source != "" && run.Source == origin.Source }

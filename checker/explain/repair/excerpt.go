@@ -18,36 +18,52 @@ type Excerpt struct {
 	ID string
 	// ZooKeeper says that it is from the queue lock, and not from the renewed lock on Redis.
 	ZooKeeper bool
-	names     string
+	names     cause.Set
 }
 
 // The renewal uses the deadline, so its names show both.
-const ofRenewal = "overlap/expired/late-start overlap/expired/deadline overlap/overwritten/renewal " +
-	"*/unrenewed/refused overlap/unlocked/lost overlap/outlived/no-deadline ignored-loss"
+var ofRenewal = cause.AnyOf(
+	cause.OverlapExpiredLateStart, cause.OverlapExpiredDeadline, cause.OverlapOverwrittenRenewal,
+	cause.OverlapUnrenewedRefused, cause.OverlapUnlockedLost, cause.OverlapOutlivedNoDeadline, cause.WarnIgnoredLoss,
+)
 
 var excerpts = []Excerpt{
-	{ID: "acquire", names: "stuck/leaked/no-ttl overlap/overwritten/acquire overlap/overwritten/getset"},
-	{ID: "token", names: "overlap/identity/shared overlap/identity/reused repeated-token overlap/deleted/release"},
-	{ID: "fence", names: "token/counted/reset token/counted/separately token/counted/on-client"},
-	{ID: "deadline", names: ofRenewal + " overlap/expired/clock */unrenewed/unanswered overlap/outlived/not-stopped"},
+	{ID: "acquire", names: cause.AnyOf(
+		cause.StuckLeakedNoTTL, cause.OverlapOverwrittenAcquire, cause.OverlapOverwrittenGetSet,
+	)},
+	{ID: "token", names: cause.AnyOf(
+		cause.OverlapIdentityShared, cause.OverlapIdentityReused, cause.WarnRepeatedToken, cause.OverlapDeletedRelease,
+	)},
+	{ID: "fence", names: cause.AnyOf(cause.TokenCountedReset, cause.TokenCountedSeparately, cause.TokenCountedOnClient)},
+	{ID: "deadline", names: cause.AnyOf(
+		ofRenewal, cause.OverlapExpiredClock, cause.OverlapUnrenewedUnanswered, cause.OverlapOutlivedNotStopped,
+	)},
 	{ID: "renewal", names: ofRenewal},
-	{ID: "renewal-loop", names: "*/unrenewed/gave-up */unrenewed/stopped overlap/outlived/renewal-ended fragile-renewal"},
-	{ID: "release", names: "overlap/deleted/release stuck/left/cancelled cancelled-release"},
-	{ID: "stop-renewal", names: "stuck/leaked/renewed late-loss-signal"},
+	{ID: "renewal-loop", names: cause.AnyOf(
+		cause.OverlapUnrenewedGaveUp, cause.OverlapUnrenewedStopped, cause.OverlapOutlivedRenewalEnded,
+		cause.WarnFragileRenewal,
+	)},
+	{ID: "release", names: cause.AnyOf(cause.OverlapDeletedRelease, cause.StuckLeftCancelled, cause.WarnCancelledRelease)},
+	{ID: "stop-renewal", names: cause.AnyOf(cause.StuckLeakedRenewed, cause.WarnLateLossSignal)},
 
-	{ID: "ephemeral-node", ZooKeeper: true, names: "stuck/leaked/no-ttl stuck/leaked/crash"},
-	{ID: "failed-create", ZooKeeper: true, names: "stuck/leaked/abandoned stuck/leaked/lost-reply"},
-	{ID: "wait", ZooKeeper: true, names: "overlap/unchecked/wake-up overlap/unchecked/order overlap/unchecked/own-node " +
-		"stuck/asleep/missed-release stuck/asleep/notified stuck/asleep/wrong-node"},
-	{ID: "session-deadline", ZooKeeper: true, names: "overlap/expired/session */unrenewed/unanswered " +
-		"overlap/outlived/no-deadline"},
-	{ID: "repeated-release", ZooKeeper: true, names: "stuck/leaked/failed-release unretryable-release"},
+	{ID: "ephemeral-node", ZooKeeper: true, names: cause.AnyOf(cause.StuckLeakedNoTTL, cause.StuckLeakedCrash)},
+	{ID: "failed-create", ZooKeeper: true, names: cause.AnyOf(cause.StuckLeakedAbandoned, cause.StuckLeakedLostReply)},
+	{ID: "wait", ZooKeeper: true, names: cause.AnyOf(
+		cause.OverlapUncheckedWakeUp, cause.OverlapUncheckedOrder, cause.OverlapUncheckedOwnNode,
+		cause.StuckAsleepMissedRelease, cause.StuckAsleepNotified, cause.StuckAsleepWrongNode,
+	)},
+	{ID: "session-deadline", ZooKeeper: true, names: cause.AnyOf(
+		cause.OverlapExpiredSession, cause.OverlapUnrenewedUnanswered, cause.OverlapOutlivedNoDeadline,
+	)},
+	{ID: "repeated-release", ZooKeeper: true, names: cause.AnyOf(
+		cause.StuckLeakedFailedRelease, cause.WarnUnretryableRelease,
+	)},
 }
 
 // Excerpts lists those for a defect or a warning, on both kinds of server.
 func Excerpts(name string) (all []Excerpt) {
 	for _, e := range excerpts {
-		if cause.Matches(e.names, name) {
+		if e.names.Includes(name) {
 			all = append(all, e)
 		}
 	}

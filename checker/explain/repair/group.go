@@ -1,3 +1,4 @@
+// Package repair says which failing runs one change fixes together, and has the tested code that shows such changes.
 package repair
 
 import (
@@ -45,10 +46,16 @@ func Group(all []Defect) []int {
 	return under
 }
 
-// sharesRepair is false for general advice, which is no single change.
+// generalAdvice has the names whose repair is no single change.
+var generalAdvice = cause.AnyOf(
+	cause.Unnamed, cause.Patterns, cause.CodeClass, cause.WarnLeakedKeys, cause.WarnLeakedNodes,
+	cause.WarnLeakedSubscriptions, cause.WarnLeakedWatches, cause.WarnLeakedSessions, cause.WarnLeakedConnections,
+	cause.WarnLeakedGoroutines, cause.WarnLeakedThreads, cause.WarnLeakedTasks, cause.WarnLeakedTimers,
+)
+
 func (d Defect) sharesRepair(other Defect) bool {
-	a, b := d.Name, other.Name
-	return a != b && Of(a) != nil && Of(a) == Of(b) && !cause.Matches("*/unknown/* */pattern/* code/*/* leaked-*", a)
+	own := cause.RepairOf(d.Name)
+	return d.Name != other.Name && own != nil && own == cause.RepairOf(other.Name) && !generalAdvice.Includes(d.Name)
 }
 
 // origin finds the group that a group follows from. Several may have to explain its runs; it is then the first.
@@ -80,7 +87,7 @@ func (d Defect) explains(name string, run Run) bool {
 	// Only the runs that needed least stand for the defect. In the others, a second bug may have got the same name.
 	least := slices.MinFunc(d.Runs, func(a, b Run) int { return a.Needs.Compare(b.Needs) }).Needs
 	return least.Compare(run.Needs) <= 0 && slices.ContainsFunc(consequences, func(c consequence) bool {
-		return cause.Matches(c.from, d.Name) && cause.Matches(c.names, name) &&
+		return c.from.Includes(d.Name) && c.names.Includes(name) &&
 			slices.ContainsFunc(d.Runs, func(own Run) bool { return own.Needs == least && (c.when == nil || c.when(own, run)) })
 	})
 }

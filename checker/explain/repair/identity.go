@@ -11,7 +11,7 @@ import (
 // since edits move that. It is taken from the run that needs least, whose facts are least likely to be an accident.
 func Identity(bug Defect) string {
 	mark := func(r Run) string {
-		if r.isLocated() && cause.Matches(fixedInPlace, bug.Name) || cause.IsLeakSignature(r.Signature) {
+		if r.isLocated() && isFixedInPlace(bug.Name) || cause.IsLeakSignature(r.Signature) {
 			return r.Signature
 		}
 		return string(r.mistake())

@@ -2,93 +2,10 @@ package repair
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
-	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/severity"
-	"github.com/picklock-dev/picklock/checker/facts/subject"
-	"github.com/picklock-dev/picklock/checker/mechanism"
-	"github.com/picklock-dev/picklock/scenarios"
 )
-
-func allNames() []string {
-	names := cause.Names()
-	for _, w := range scenarios.Warnings() {
-		names = append(names, string(w))
-	}
-	for _, class := range cause.Classes() {
-		names = append(names, class+"/unknown/any")
-	}
-	for _, m := range mechanism.All() {
-		names = append(names, "overlap/pattern/"+m.Name)
-	}
-	for _, kind := range []string{checker.KindNoDuty, checker.KindTurns, checker.KindLeaderChanged} {
-		names = append(names, "leader/unknown/"+kind)
-	}
-	return append(names, "stuck/unknown/"+checker.KindUnrecovered)
-}
-
-func TestEveryNameHasAFix(t *testing.T) {
-	for _, name := range allNames() {
-		if Of(name) == nil || Of(name).Why == "" || cause.HasCause(name) && Usual(name, false)+Usual(name, true) == "" {
-			t.Errorf("%s has no repair: add it to a table of this package", name)
-		}
-	}
-}
-
-func TestEveryPatternFitsAName(t *testing.T) {
-	var patterns []string
-	for _, r := range table {
-		patterns = append(patterns, strings.Fields(r.names)...)
-	}
-	for _, r := range flawRepairs {
-		patterns = append(patterns, strings.Fields(r.under)...)
-	}
-	for _, c := range consequences {
-		patterns = append(patterns, strings.Fields(c.from+" "+c.names)...)
-	}
-	for _, pattern := range patterns {
-		if !slices.ContainsFunc(allNames(), func(name string) bool { return cause.Matches(pattern, name) }) {
-			t.Errorf("no name fits %s", pattern)
-		}
-	}
-}
-
-func TestEveryStepCanBeChosen(t *testing.T) {
-	for _, r := range table {
-		for i, s := range r.steps {
-			hides := func(earlier step) bool { return s.needs.has(earlier.needs) && earlier.shown == nil }
-			if !s.extra && slices.ContainsFunc(r.steps[:i], hides) {
-				t.Errorf("%s: an earlier step hides %q", r.names, s.text)
-			}
-		}
-	}
-}
-
-func TestAllStepsOrNoneNameAMistake(t *testing.T) {
-	for _, r := range table {
-		for _, s := range r.steps {
-			signed := cause.Defect{Signature: "job"}.With(s.mistake).Signature
-			if _, read := cause.CutMistake(signed); read != s.mistake || !s.extra && (read == "") != (r.steps[0].mistake == "") {
-				t.Errorf("%s: %q has the signature %q", r.names, s.text, signed)
-			}
-		}
-	}
-}
-
-func TestOptionsAreSpelledForTheLanguage(t *testing.T) {
-	for _, test := range [][2]string{
-		{"TestJob", "`FailsOpen`"}, {"python/Job", "`fails_open`"}, {"node/job", "`failsOpen`"}, {"java/Job", "`failsOpen`"},
-	} {
-		p := Declared(test[0], subject.Job, false)
-		p.traits |= knewItHadNoLock
-		if fix := p.Fix("overlap/unlocked/error"); !strings.Contains(fix, test[1]) {
-			t.Errorf("%s: %q lacks %s", test[0], fix, test[1])
-		}
-	}
-}
 
 func TestGroup(t *testing.T) {
 	const release, skip, noTTL = "overlap/deleted/release", "overlap/deleted/skip", "stuck/leaked/no-ttl"

@@ -8,10 +8,10 @@ import (
 	"github.com/picklock-dev/picklock/checker/explain/severity"
 )
 
-// fixedInPlace has the names whose fix goes into the call that they blame. Other names can blame either party of a
-// conflict, or a caller that only suffers from the bug.
-const fixedInPlace = "overlap/deleted/* overlap/overwritten/* overlap/unlocked/refused overlap/unlocked/error " +
-	"overlap/unlocked/released stuck/leaked/no-ttl stuck/left/* data/stale/unlocked-* code/panic/*"
+func isFixedInPlace(name string) bool {
+	kind := cause.Lookup(name)
+	return kind != nil && kind.FixedInPlace
+}
 
 // Split divides the runs of one name into the bugs that they show. It gives each run the index of a run that stands for
 // its bug. Two runs show one bug if a chain of runs connects them in which no neighbors need different fixes.
@@ -64,7 +64,7 @@ func differ(name string, a, b Run) bool {
 	case !a.isLocated() || !b.isLocated() || a.Source == b.Source || a.Signature == b.Signature:
 		return false
 	}
-	return cause.Matches(fixedInPlace, name) && (a.caller() != b.caller() || a.Fix != b.Fix)
+	return isFixedInPlace(name) && (a.caller() != b.caller() || a.Fix != b.Fix)
 }
 
 // accountsFor reports whether all runs of another part of the same name can come from this part's bug.

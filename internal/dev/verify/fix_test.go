@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker/explain/cause"
-	"github.com/picklock-dev/picklock/checker/explain/repair"
 	"github.com/picklock-dev/picklock/checker/facts/subject"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -24,7 +23,7 @@ func TestFixesWithoutFactsSuitEveryProgram(t *testing.T) {
 	for _, h := range undeclared {
 		for _, zooKeeper := range []bool{false, true} {
 			for _, name := range names {
-				if err := Vocabulary(&h, zooKeeper, repair.Declared("", subject.Of(&h), zooKeeper).Fix(name)); err != nil {
+				if err := Vocabulary(&h, zooKeeper, cause.Declared("", subject.Of(&h), zooKeeper).Fix(name)); err != nil {
 					t.Errorf("%s of a %s: %v", name, subject.Of(&h).Name, err)
 				}
 			}

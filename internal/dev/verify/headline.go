@@ -26,7 +26,7 @@ func Headline(tl *checker.Timeline, log *evidence.Log, v checker.Violation, c ca
 	var all []error
 	for _, rule := range implications {
 		for _, x := range h.claims {
-			if strings.HasPrefix(c.Kind.Name, rule.names) && x.Fact == rule.fact && !rule.holds(h, x) {
+			if rule.names.Includes(c.Kind.Name) && x.Fact == rule.fact && !rule.holds(h, x) {
 				all = append(all, fmt.Errorf("%s implies that %s, but the record does not show it", c.Kind.Name, rule.says))
 			}
 		}
@@ -40,24 +40,24 @@ type headline struct {
 	claims []claim
 }
 
-// implications has what the names with a prefix say about their clauses with a fact.
+// implications has what some names say about their clauses with a fact.
 var implications = []struct {
-	names string
+	names cause.Set
 	fact  cause.Fact
 	says  string
 	holds func(headline, claim) bool
 }{
-	{"stuck/asleep/", cause.Silent, "the call is in progress", headline.inProgress},
-	{"stuck/asleep/no-retry", cause.Silent, "no notification came", headline.unnotified},
-	{"stuck/asleep/session", cause.SessionExpired, "the session is the caller's", headline.ownSession},
-	{"errors/handle/", cause.SessionExpired, "the session is the caller's", headline.ownSession},
-	{"stuck/leaked/", cause.Stayed, "the data is on the current primary", headline.onPrimary},
-	{"stuck/leaked/", cause.Stayed, "a request that renewed the key is cited", headline.citesRenewal},
-	{"stuck/leaked/no-ttl", cause.Returned, "no release has left the key without a fault", headline.hindered},
-	{"overlap/overwritten/getset", cause.Changed, "a GETSET has lost a race", headline.citesRace},
-	{"overlap/expired/old-timestamp", cause.OldTimestamp, "it was a lease old too soon", headline.agedEarly},
-	{"overlap/", cause.TTLSet, "the key is the lock's", headline.ofLock},
-	{"overlap/", cause.LastWrote, "the key is the lock's", headline.ofLock},
+	{cause.StuckAsleep, cause.Silent, "the call is in progress", headline.inProgress},
+	{cause.StuckAsleepNoRetry, cause.Silent, "no notification came", headline.unnotified},
+	{cause.StuckAsleepSession, cause.SessionExpired, "the session is the caller's", headline.ownSession},
+	{cause.ErrorsHandle, cause.SessionExpired, "the session is the caller's", headline.ownSession},
+	{cause.StuckLeaked, cause.Stayed, "the data is on the current primary", headline.onPrimary},
+	{cause.StuckLeaked, cause.Stayed, "a request that renewed the key is cited", headline.citesRenewal},
+	{cause.StuckLeakedNoTTL, cause.Returned, "no release has left the key without a fault", headline.hindered},
+	{cause.OverlapOverwrittenGetSet, cause.Changed, "a GETSET has lost a race", headline.citesRace},
+	{cause.OverlapExpiredOldTimestamp, cause.OldTimestamp, "it was a lease old too soon", headline.agedEarly},
+	{cause.OverlapClass, cause.TTLSet, "the key is the lock's", headline.ofLock},
+	{cause.OverlapClass, cause.LastWrote, "the key is the lock's", headline.ofLock},
 }
 
 func (h headline) inProgress(c claim) bool {

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker/explain/cause"
-	"github.com/picklock-dev/picklock/checker/explain/repair"
 	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -31,7 +30,7 @@ func Outcome(o *runner.Outcome) error {
 		}
 		if err == nil {
 			name := c.Defect(v.Property, v.Violation).Name
-			err = Fix(o.Timeline, o.Evidence, c.Clauses, repair.Observed(data.Facts(v, c)).Fix(name))
+			err = Fix(o.Timeline, o.Evidence, c.Clauses, cause.Observed(data.Facts(v, c)).Fix(name))
 		}
 		if err != nil {
 			all = append(all, fmt.Errorf("the cause of %q: %w", v.Violation.Text, err))

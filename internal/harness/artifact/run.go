@@ -7,7 +7,6 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/cause"
-	"github.com/picklock-dev/picklock/checker/explain/repair"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -65,7 +64,7 @@ func Fix(outcome *runner.Outcome, choice runner.Choice, name string) string {
 	}
 	data := cause.Join(outcome.Timeline, outcome.Timeline.Header.Lock, outcome.Evidence)
 	v := cause.Violated{Property: choice.Property, Violation: choice.Violation}
-	return repair.Observed(data.Facts(v, data.Explain(v.Violation))).Fix(name)
+	return cause.Observed(data.Facts(v, data.Explain(v.Violation))).Fix(name)
 }
 
 // defectName is the name of a violation's defect. One that was chosen by its property, as in a replay, gets the run's

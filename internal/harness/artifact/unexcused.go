@@ -11,7 +11,6 @@ import (
 	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
-	"github.com/picklock-dev/picklock/checker/explain/repair"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/reports"
@@ -187,7 +186,7 @@ func (r *Unexcused) defectAndFix(x Explanation) (name, fix string) {
 	}
 	v := cause.Violated{Property: x.shown.Property, Violation: x.shown.Violation}
 	name = x.Cause.Defect(v.Property, v.Violation).Name
-	return name, repair.Observed(r.Data.Facts(v, x.Cause)).Fix(name)
+	return name, cause.Observed(r.Data.Facts(v, x.Cause)).Fix(name)
 }
 
 func withSentences(s story.Story, v verdict.Porcupine) story.Story {

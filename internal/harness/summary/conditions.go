@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker/explain/repair"
+	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/facts/subject"
 	"github.com/picklock-dev/picklock/checker/facts/tolerance"
 	"github.com/picklock-dev/picklock/checker/tally"
@@ -52,7 +52,7 @@ func (s *Summary) conditions(lock campaign.Description) []string {
 		return nil
 	}
 	p := pass{Summary: s, lock: lock, rows: rows, subject: subject.Declared(lock.Guarantees)}
-	p.program = repair.Declared(lock.Name, p.subject, lock.Backend == scenarios.ZooKeeperMachine)
+	p.program = cause.Declared(lock.Name, p.subject, lock.Backend == scenarios.ZooKeeperMachine)
 	for _, row := range rows {
 		p.leniency.Add(row.Leniency)
 	}
@@ -67,7 +67,7 @@ type pass struct {
 	lock     campaign.Description
 	rows     []*campaign.Row
 	subject  *subject.Subject
-	program  repair.Program
+	program  cause.Program
 	leniency tally.Leniency
 }
 

@@ -77,7 +77,7 @@ func details(d decide.Defect, verbose bool) (lines []string) {
 // writeConsequences lists the defects under one. That its fix removes them is an inference, so each keeps its own.
 func writeConsequences(out io.Writer, d decide.Defect, consequences []decide.Defect, verbose bool) {
 	var lines []string
-	fixes := []string{"", repair.NoFix, Fix(d)}
+	fixes := []string{"", cause.NoFix, Fix(d)}
 	for _, other := range consequences {
 		line := "also shows as " + other.Name
 		if !cause.HasCause(other.Name) {
@@ -138,7 +138,7 @@ func Impact(d decide.Defect) string {
 // Fix says what to change. Without the facts of a run, as for a warning, it goes by what the program declares.
 func Fix(d decide.Defect) string {
 	subject, zooKeeper := decide.SubjectOf([]*campaign.Row{d.Row}), d.Row.Scenario.Server == scenarios.ZooKeeperMachine
-	return cmp.Or(d.Fix, repair.Declared(d.Row.Implementation, subject, zooKeeper).Fix(d.Name))
+	return cmp.Or(d.Fix, cause.Declared(d.Row.Implementation, subject, zooKeeper).Fix(d.Name))
 }
 
 // NextStep is the one thing to do after a failure. It is empty if no defect fails a lock by occurring.

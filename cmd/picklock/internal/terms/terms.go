@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/explain/repair"
+	"github.com/picklock-dev/picklock/checker/explain/cause"
 )
 
 // Term is a word with one of its meanings.
@@ -30,7 +30,7 @@ func All() (all []Term) {
 		names, meaning, _ := strings.Cut(strings.TrimSpace(line), "\t")
 		all = append(all, Term{strings.Split(names, ", "), meaning})
 	}
-	race := "A race between the threads of one process. " + repair.ThreadRace().Text
+	race := "A race between the threads of one process. " + cause.ThreadRaceFix().Text
 	all = append(all, Term{[]string{"thread-race"}, race})
 	for _, p := range append(checker.Properties(), checker.Liveness) {
 		all = append(all, Term{[]string{string(p)}, "A property that picklock checks: " + p.About() + "."})

@@ -15,7 +15,6 @@ import (
 	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
-	"github.com/picklock-dev/picklock/checker/explain/repair"
 	"github.com/picklock-dev/picklock/internal/dev/verify"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/sim"
@@ -130,18 +129,18 @@ func checkFixIsExplained(t *testing.T, res *result) {
 	if !res.violated || res.Evidence == nil {
 		return
 	}
-	listed := append(repair.Variants(res.defect), repair.ThreadRace())
+	listed := append(cause.Variants(res.defect), cause.ThreadRaceFix())
 	for _, v := range slices.Clone(listed) {
-		listed = append(listed, repair.Variants(v.See)...)
+		listed = append(listed, cause.Variants(v.See)...)
 	}
 	data := cause.Join(res.Timeline, res.Timeline.Header.Lock, res.Evidence)
 	v := cause.Violated{Property: res.choice.Property, Violation: res.choice.Violation}
-	program := repair.Observed(data.Facts(v, data.Explain(v.Violation)))
-	if selector := program.Selector(res.defect); selector != "" && repair.Select(res.defect, selector) == nil {
+	program := cause.Observed(data.Facts(v, data.Explain(v.Violation)))
+	if selector := program.Selector(res.defect); selector != "" && cause.SelectVariants(res.defect, selector) == nil {
 		t.Errorf("explain does not take the variant %s of %s", selector, res.defect)
 	}
 	for _, chosen := range program.Choose(res.defect) {
-		if !slices.ContainsFunc(listed, func(v repair.Variant) bool { return v.ID == chosen.ID }) {
+		if !slices.ContainsFunc(listed, func(v cause.Variant) bool { return v.ID == chosen.ID }) {
 			t.Errorf("the explanation of %s lacks %s", res.defect, chosen.ID)
 		}
 	}

@@ -26,7 +26,7 @@ func TestEveryRuleHasARow(t *testing.T) {
 	}
 	// No twin avoids these, which are the server's doing. The tests of built-in locks in package runner have their cases.
 	defects := slices.DeleteFunc(cause.Names(), func(name string) bool {
-		return cause.Matches("errors/lost/* stuck/lost/*", name)
+		return cause.AnyOf(cause.Family("errors/lost"), cause.StuckLostServer).Includes(name)
 	})
 	for _, table := range []struct {
 		kind  string

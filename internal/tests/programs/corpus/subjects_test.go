@@ -116,11 +116,11 @@ func (r row) checkSubject(t *testing.T, res *result) {
 	case r.label == "failover":
 		c.Clauses[0].Value = own.Request.Written(own.Value.Key)
 	case r.bug == placesLapse:
-		c.Kind = &cause.Kind{Name: "stuck/asleep/notified"}
+		c.Kind = cause.StuckAsleepNotified
 		c.Clauses = []cause.Clause{{Fact: cause.Silent, Request: own.Request}}
 	default:
 		orphan := slices.IndexFunc(data.Entries, func(e *ledger.Entry) bool { return e.Orphaned })
-		c.Kind = &cause.Kind{Name: "stuck/asleep/session"}
+		c.Kind = cause.StuckAsleepSession
 		c.Clauses = []cause.Clause{{Fact: cause.SessionExpired, Request: data.Entries[orphan]}}
 	}
 	if verify.Headline(tl, &log, v, c) == nil {

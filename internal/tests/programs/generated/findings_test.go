@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker/explain/cause"
-	"github.com/picklock-dev/picklock/checker/explain/repair"
 	"github.com/picklock-dev/picklock/internal/dev/threshold"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
@@ -94,7 +93,7 @@ var fixedBugs = map[cause.Mistake]string{
 
 func fits(bug point.Bug, d decide.Defect) bool {
 	_, mistake := cause.CutMistake(d.Signature)
-	return bug.NamedBy(d.Name) && d.Fix != repair.NoFix &&
+	return bug.NamedBy(d.Name) && d.Fix != cause.NoFix &&
 		(mistake == "" || slices.Contains(strings.Fields(fixedBugs[mistake]), strings.TrimPrefix(bug.Word, "bug-")))
 }
 

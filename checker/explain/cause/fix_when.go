@@ -1,7 +1,6 @@
-package repair
+package cause
 
 import (
-	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
 )
 
@@ -10,9 +9,9 @@ var traitWords = []struct {
 	traits
 	key, words string
 }{
-	{ofLock, "lock", "the program is a lock"},
-	{ofJob, "job", "the program is a job"},
-	{ofLoop, "loop", "the program is a leader loop"},
+	{isLock, "lock", "the program is a lock"},
+	{isJob, "job", "the program is a job"},
+	{isLoop, "loop", "the program is a leader loop"},
 	{inGo, "go", "the language is Go"},
 	{inPython, "python", "the language is Python"},
 	{onRedis, "redis", "the server is Redis"},
@@ -78,32 +77,32 @@ var traitWords = []struct {
 // sign is a condition on the facts of a run, with a key and words like those of a trait.
 type sign struct {
 	key, words string
-	holds      func(cause.Facts) bool
+	holds      func(Facts) bool
 }
 
-func cites(fact cause.Fact, words string) *sign {
-	return &sign{string(fact), words, func(f cause.Facts) bool { return f.Has(fact) }}
+func cites(fact Fact, words string) *sign {
+	return &sign{string(fact), words, func(f Facts) bool { return f.Has(fact) }}
 }
 
-func gaveIgnoredSignal(f cause.Facts) bool { return f.Log.IgnoredSignal }
+func gaveIgnoredSignal(f Facts) bool { return f.Log.IgnoredSignal }
 
 var (
-	loopBlocked    = cites(cause.Starved, "the event loop was blocked")
-	sessionGone    = cites(cause.NoSession, "the client's ZooKeeper session had expired")
-	deadWrites     = cites(cause.WroteInVain, "the client kept writing to a broken connection")
-	hangs          = cites(cause.Hung, "a request had no reply, and its connection was still open")
-	unconnected    = cites(cause.Disconnected, "the client had no working connection")
-	wonInVain      = cites(cause.AskedAgain, "the acquire went on waiting after its own takeover")
-	missedLoss     = cites(cause.Missed, "the hold went on after a renewal had found its key gone")
-	unbalanced     = cites(cause.Unbalanced, "a permit was not returned")
-	lateStart      = cites(cause.HeldUp, "a request held up work that would have fitted into the lease")
+	loopBlocked    = cites(Starved, "the event loop was blocked")
+	sessionGone    = cites(NoSession, "the client's ZooKeeper session had expired")
+	deadWrites     = cites(WroteInVain, "the client kept writing to a broken connection")
+	hangs          = cites(Hung, "a request had no reply, and its connection was still open")
+	unconnected    = cites(Disconnected, "the client had no working connection")
+	wonInVain      = cites(AskedAgain, "the acquire went on waiting after its own takeover")
+	missedLoss     = cites(Missed, "the hold went on after a renewal had found its key gone")
+	unbalanced     = cites(Unbalanced, "a permit was not returned")
+	lateStart      = cites(HeldUp, "a request held up work that would have fitted into the lease")
 	oldVote        = &sign{"old-vote", "a server's vote was too old for the work when that began", beganOnOldVote}
 	lateTimeout    = &sign{"late-timeout", "the client gave up a lost request, but late", hungUntilTimeout}
 	renewerEnded   = &sign{"renewer-ended", "no renewer was left after a failed renewal", endedAfterError}
 	renewerHangs   = &sign{"renewer-hangs", "a renewal had no reply", mayHaveTimedOut}
 	endedEarly     = &sign{"ended-early", "the hold ended before its release", holdEndedEarly}
-	connectionLost = &sign{"connection-lost", "the waiter's connection had ended", lostItsConnection}
-	serverClock    = &sign{"server-clock", "the wrong clock is a server's", cause.Facts.BlamesServerClock}
+	connectionLost = &sign{"connection-lost", "the waiter's connection had ended", Facts.LostItsConnection}
+	serverClock    = &sign{"server-clock", "the wrong clock is a server's", Facts.BlamesServerClock}
 	readOtherValue = &sign{"read-value", "the call had read the holder's value", sawOtherValue}
 	byReentry      = &sign{"reentry", "a re-acquire sent the request", writtenBy(ledger.Reentry)}
 	inBackground   = &sign{"background", "no call waited for the request", writtenBy(ledger.Background)}
@@ -121,5 +120,6 @@ var (
 	failedRenewal  = &sign{"failed-renewal", "a renewal had failed or got no reply", renewalFailed}
 	lastFailed     = &sign{"last-failed", "the last request to a server failed or got no reply", endedInFailure}
 	ignoredSignal  = &sign{"ignored-signal", "the work is given a signal, and {Stops} is not declared", gaveIgnoredSignal}
+	refusedRead    = &sign{"only-read", "the refused request only read", refusalOnlyRead}
 	lostCounter    = &sign{"lost-counter", "the server lost the counter", counterLost}
 )

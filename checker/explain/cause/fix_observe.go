@@ -1,4 +1,4 @@
-package repair
+package cause
 
 import (
 	"cmp"
@@ -7,64 +7,63 @@ import (
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
-func ofRun(f cause.Facts) traits {
+func ofRun(f Facts) traits {
 	queues := anyVersion(f, func(v *ledger.Version) bool { return v.IsNode() || v.Key != f.Slots[0].Key })
 	return failedOver.when(len(f.Log.Failovers) > 0) | noRenewer.when(!f.Log.Spawned) | noQueue.when(!queues) |
 		sentWait.when(anyRequest(f, func(e *ledger.Entry) bool { return ledger.Verb(e.Args) == "WAIT" }))
 }
 
-func ofClause(f cause.Facts, c *cause.Clause) traits {
+func ofClause(f Facts, c *Clause) traits {
 	switch h := &f.History.Header; c.Fact {
-	case cause.Deleted, cause.Changed:
-		return ofWrite(f, c) | wasDeleted.when(c.Fact == cause.Deleted)
-	case cause.Replied:
+	case Deleted, Changed:
+		return ofWrite(f, c) | wasDeleted.when(c.Fact == Deleted)
+	case Replied:
 		return ofReply(c) | waitEnded.when(stoppedWaiting(f, c)) | keptConnection.when(followsTimeout(f, c))
-	case cause.TTLSet, cause.Renewed:
+	case TTLSet, Renewed:
 		return ofLease(f, c)
-	case cause.Stayed:
+	case Stayed:
 		return ofLeftover(f, c)
-	case cause.OtherKey:
+	case OtherKey:
 		return ofNames(c)
-	case cause.Unlocked:
-		return knewItHadNoLock.when(f.Has(cause.Replied) && !h.Checks.FailsOpen && skipsRelease(f, c.Event))
-	case cause.Declined, cause.Unsuccessful:
+	case Unlocked:
+		return knewItHadNoLock.when(f.Has(Replied) && !h.Checks.FailsOpen && skipsRelease(f, c.Event))
+	case Declined, Unsuccessful:
 		return sentInVain | otherToken.when(c.Member != "")
-	case cause.Interrupted:
-		return noRenewalCited.when(!f.Has(cause.Wrote, cause.Returned))
-	case cause.NotOwner:
+	case Interrupted:
+		return noRenewalCited.when(!f.Has(Wrote, Returned))
+	case NotOwner:
 		return ofDuty(f, c)
-	case cause.Silent:
+	case Silent:
 		return sentNothing
-	case cause.Refreshed:
+	case Refreshed:
 		return inScript.when(ledger.Verb(c.Request.Args) == "EVAL")
-	case cause.Prolonged:
+	case Prolonged:
 		return prolonged
-	case cause.Wrote:
-		return recreated.when(c.Role == ledger.Renewal && f.Has(cause.Interrupted))
-	case cause.SameToken:
+	case Wrote:
+		return recreated.when(c.Role == ledger.Renewal && f.Has(Interrupted))
+	case SameToken:
 		return sharedInProcess.when(c.Request.Client == c.Other.Client)
-	case cause.Acquired:
-		return inScript.when(f.Has(cause.Present) && slices.ContainsFunc(f.Requests(f.Op(c.Event)), testsAndAdds))
-	case cause.LetGo:
-		return beforeTheWork.when(f.Has(cause.Working) && c.Request.Sent < f.Find(cause.Working).Event.Time) |
+	case Acquired:
+		return inScript.when(f.Has(Present) && slices.ContainsFunc(f.Requests(f.Op(c.Event)), testsAndAdds))
+	case LetGo:
+		return beforeTheWork.when(f.Has(Working) && c.Request.Sent < f.Find(Working).Event.Time) |
 			earlierAttempt.when(c.Request.Sent <= c.Value.Previous.Writer.Sent)
-	case cause.ExpiredAtOnce:
+	case ExpiredAtOnce:
 		return zeroTTL.when(!c.Request.AbsoluteExpiry())
-	case cause.CallEnded:
+	case CallEnded:
 		return exitsWithError.when(c.Event.Error != "" && h.Loop != nil && h.Loop.Restarts == 0)
-	case cause.Worked:
-		return keyExpired.when(f.Has(cause.Expired))
+	case Worked:
+		return keyExpired.when(f.Has(Expired))
 	}
 	return 0
 }
 
-func ofWrite(f cause.Facts, c *cause.Clause) traits {
+func ofWrite(f Facts, c *Clause) traits {
 	e, old := c.Request, c.Value.Previous
 	refused := slices.ContainsFunc(f.Requests(e.Op), func(x *ledger.Entry) bool {
 		return x.Number < e.Number && x.Writes && x.Versions == nil && x.Nested == nil && x.Mentions(old.Key)
@@ -73,13 +72,13 @@ func ofWrite(f cause.Facts, c *cause.Clause) traits {
 		return v.Key == old.Key && v.Exists() && v.Value.Data != old.Value.Data
 	})
 	expires := old.Value.Deadline != 0
-	return inScript.when(ledger.Verb(e.Args) == "EVAL") | readFirst.when(f.Has(cause.Read)) | hasTTL.when(expires) |
+	return inScript.when(ledger.Verb(e.Args) == "EVAL") | readFirst.when(f.Has(Read)) | hasTTL.when(expires) |
 		afterRefusal.when(refused && (expires || old.Value.Ephemeral)) | uniqueTokens.when(unique) |
 		sentTheirToken.when(!old.IsNode() && e.Client == c.Other.Client && slices.Contains(e.Args, old.Value.Data)) |
 		setOnlyTTL.when(c.Value.Exists() && c.Value.Writer != e && !old.IsNode()) | ownLock.when(e.Client == c.Other.Client)
 }
 
-func ofReply(c *cause.Clause) traits {
+func ofReply(c *Clause) traits {
 	e := c.Request
 	switch {
 	case !e.Answered(c.To) || e.Error != "" && e.Error != "NodeExists":
@@ -91,15 +90,15 @@ func ofReply(c *cause.Clause) traits {
 }
 
 // stoppedWaiting reports whether the client got past a failed request, so that it needs no further timeout.
-func stoppedWaiting(f cause.Facts, c *cause.Clause) bool {
+func stoppedWaiting(f Facts, c *Clause) bool {
 	e := c.Request
 	return ofReply(c).has(requestFailed) &&
-		(e.Failed(c.To) || e.Closed != 0 && e.Closed <= c.To || f.Has(cause.RenewerEnded))
+		(e.Failed(c.To) || e.Closed != 0 && e.Closed <= c.To || f.Has(RenewerEnded))
 }
 
 // followsTimeout reports whether a request used a connection on which an earlier call had failed without its reply.
 // Unless the client discards that reply, it reads it as the next one. A refusal explains a failure by itself.
-func followsTimeout(f cause.Facts, c *cause.Clause) bool {
+func followsTimeout(f Facts, c *Clause) bool {
 	e := c.Request
 	return e.Conn != 0 && !ofReply(c).has(wasRefused) && anyRequest(f, func(earlier *ledger.Entry) bool {
 		end := f.Result(earlier.Op)
@@ -108,13 +107,13 @@ func followsTimeout(f cause.Facts, c *cause.Clause) bool {
 	})
 }
 
-func ofLease(f cause.Facts, c *cause.Clause) traits {
+func ofLease(f Facts, c *Clause) traits {
 	lease, ttl, key := f.History.Header.Lease, c.Value.Value.TTL, c.Value.Key
 	unit := isInOtherUnit(ttl, lease)
 	varies := anyVersion(f, func(v *ledger.Version) bool {
 		return v.Key == key && v.Exists() && v.TTLSet == v && v.By.IsRequest() && (v.Value.TTL-ttl).Abs() > ttl/10
 	})
-	late := f.Has(cause.LeftAlone) && anyRequest(f, func(e *ledger.Entry) bool {
+	late := f.Has(LeftAlone) && anyRequest(f, func(e *ledger.Entry) bool {
 		return e.Op == c.Request.Op && e.Op != ledger.None && e.Sent >= c.Request.Time+ttl && e.Addresses(key)
 	})
 	return shortTTL.when(ttl > 0 && ttl < lease-lease/10) | wrongUnit.when(unit) | steadyTTL.when(!unit && !varies) |
@@ -132,7 +131,7 @@ func isInOtherUnit(ttl, lease time.Duration) bool {
 	return ttl < lease/500 // the nearest that rounding brings seconds to milliseconds
 }
 
-func ofLeftover(f cause.Facts, c *cause.Clause) (t traits) {
+func ofLeftover(f Facts, c *Clause) (t traits) {
 	v, writer := c.Value, c.Request
 	t = inCollection.when(v.Value.Collection)
 	for earlier := v.Previous; v.Value.Deadline == 0 && earlier.Exists(); earlier = earlier.Previous {
@@ -151,7 +150,7 @@ func ofLeftover(f cause.Facts, c *cause.Clause) (t traits) {
 		return f.RoleOf(e) == ledger.Release && e.Addresses(v.Key) ||
 			slices.ContainsFunc(e.Versions, func(w *ledger.Version) bool { return !w.Exists() && f.IsLockKey(w.Key) })
 	})
-	ended := cmp.Or(f.Find(cause.CallEnded), f.Find(cause.Skipped))
+	ended := cmp.Or(f.Find(CallEnded), f.Find(Skipped))
 	for w := v; ended != nil && w.Exists(); w = w.Next {
 		t |= stillRenewed.when(w.TTLSet == w && w.By != writer && w.By.Sent > ended.Event.Time &&
 			w.By.Client == writer.Client && f.InBackground(w.By))
@@ -166,7 +165,7 @@ func ofLeftover(f cause.Facts, c *cause.Clause) (t traits) {
 // timeInName matches a date, or a number that is too long for a host or a process.
 var timeInName = regexp.MustCompile(`\d{4}\D\d\d\D\d\d|\b\d{6,19}\b`)
 
-func ofNames(c *cause.Clause) traits {
+func ofNames(c *Clause) traits {
 	x, y := c.Value.Key, c.Member
 	if strings.ReplaceAll(x, c.Request.Client, c.Other.Client) == y {
 		return nameHasHost
@@ -175,14 +174,14 @@ func ofNames(c *cause.Clause) traits {
 }
 
 // releases lists what the call of an event sent for its lock after its work.
-func releases(f cause.Facts, of *history.Event) []*ledger.Entry {
+func releases(f Facts, of *history.Event) []*ledger.Entry {
 	return ledger.Filter(f.ReleaseOf(f.Op(of)), func(e *ledger.Entry) bool {
 		return slices.ContainsFunc(f.History.Header.LockKeys, e.Addresses)
 	})
 }
 
 // skipsRelease reports whether a call returned without an error, and without having tried to release.
-func skipsRelease(f cause.Facts, work *history.Event) bool {
+func skipsRelease(f Facts, work *history.Event) bool {
 	call := f.Index.CallOf(work)
 	if call == nil || !call.Returned {
 		return false
@@ -198,10 +197,10 @@ func testsAndAdds(e *ledger.Entry) bool {
 	})
 }
 
-func anyRequest(f cause.Facts, test func(*ledger.Entry) bool) bool {
+func anyRequest(f Facts, test func(*ledger.Entry) bool) bool {
 	return slices.ContainsFunc(f.Entries, func(e *ledger.Entry) bool { return e.IsRequest() && test(e) })
 }
 
-func anyVersion(f cause.Facts, test func(*ledger.Version) bool) bool {
+func anyVersion(f Facts, test func(*ledger.Version) bool) bool {
 	return slices.ContainsFunc(f.Entries, func(e *ledger.Entry) bool { return slices.ContainsFunc(e.Versions, test) })
 }

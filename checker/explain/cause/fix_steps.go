@@ -1,59 +1,4 @@
-package repair
-
-// generalRepairs are for names without a cause. They give advice only where the violation itself tells it.
-var generalRepairs = []Repair{
-	{
-		"*/pattern/*",
-		nil,
-		"No bug pattern has this name.",
-	},
-	{
-		"overlap/unknown/* leader/unknown/turns leader/unknown/leader-changed",
-		nil,
-		"No other name fits the run. Mutual exclusion needs one name for all callers, one atomic request that " +
-			"takes it, and callers that go on only while they hold it.",
-	},
-	{
-		"data/unknown/* period/unknown/*",
-		nil,
-		"No other name fits the run. No outdated read was found. Writes can also interleave, or a call can end " +
-			"between two of them.",
-	},
-	{
-		"stuck/unknown/* leader/unknown/*",
-		nil,
-		"No other name fits the run. Its counterexample shows what was on the server, and where the calls were " +
-			"waiting.",
-	},
-	{
-		"lease/unknown/*",
-		nil,
-		"No other name fits the run. A safe renewal verifies the owner and sets a full lease, and its refusal ends " +
-			"the hold.",
-	},
-	{
-		"order/unknown/*",
-		[]step{
-			on(onZooKeeper, "Grant the lock only to the waiter with the lowest sequence number, and let waiters keep "+
-				"their nodes."),
-			on(fair, "Grant the lock only to the first waiter of a queue on the server."),
-			otherwise("The lock promises no order, so a waiter can lose every race. Use a lock with a queue, or fewer " +
-				"contenders."),
-			also(fair|noQueue, "If any order will do, do not declare {Fair}."),
-		},
-		"Without a queue, the client that has just released is the quickest to ask again.",
-	},
-	{
-		"token/unknown/*",
-		only("Issue one rising token for each hold, in the request that grants the lock."),
-		"The resource can refuse a former holder only if the order of the tokens is that of the holds.",
-	},
-	{
-		"errors/unknown/* query/unknown/* code/unknown/*",
-		nil,
-		"No other name fits the run. Its counterexample shows the call's result and the server's last reply.",
-	},
-}
+package cause
 
 // Several repairs share these steps.
 const (
@@ -82,3 +27,35 @@ const (
 	stopWithoutRenewal = "When a renewal is refused, or none has succeeded for a lease, [stop]."
 	stopWithTheSession = "At a disconnect, and before the session can have expired, [stop]."
 )
+
+const lostWithoutReply = "It is also lost once no renewal has succeeded for nearly a lease, which needs a timer of " +
+	"its own."
+
+const (
+	oneLeaseLater = "one lease after the last successful acquire or renewal was sent, less a margin for drift, such " +
+		"as 1 % of the lease."
+	orFence = "Or have the store check a fencing token, and declare {Fenced} with an invariant."
+
+	orKeepContext = "Or, if the lock is meant to end with its context, give it this one in the test: " +
+		"`hold, end := context.WithCancel(context.WithoutCancel(ctx)); defer context.AfterFunc(ctx, end)()`. " +
+		"Call end after Unlock, and pass it to m.Cleanup."
+)
+
+const (
+	acquireAfterRefusal = "Keep trying to acquire after an acquire or a renewal was refused."
+	acquireAfterExpiry  = "Acquire again after the lock has expired."
+	returnOnStop        = "Return only when the loop is stopped."
+)
+
+// unlessReleased gives the advice for a missing release only if nothing shows that the call has one.
+func unlessReleased(missing ...step) []step {
+	return append([]step{
+		on(stillRenewed, stopTheRenewer).fixes(StillRenewed),
+		on(otherToken, matchTheToken).fixes(WrongToken),
+		on(sentInVain|noRelease, "No release is sent: after the work, the call only reads the [key]. Look for an "+
+			"error, an early return or a wrong comparison between that read and the release.").fixes(FailedRelease),
+		on(sentInVain, correctTheRelease).fixes(FailedRelease),
+		on(releasedLate, "The release comes too late. Send it as soon as the work has ended.").fixes(FailedRelease),
+		on(partlyReleased, undoTheAcquire).fixes(FailedRelease),
+	}, missing...)
+}

@@ -1,18 +1,17 @@
-package repair
+package cause
 
 import (
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
 // afterTimeout cites a request without a reply. An earlier acquire has timed out on connection 1.
-func afterTimeout(conn uint64, closed time.Duration) cause.Facts {
+func afterTimeout(conn uint64, closed time.Duration) Facts {
 	h := &history.History{Header: history.Header{Opaque: true}}
 	for i := range 4 {
 		e := history.Event{Index: int64(i + 1), Time: time.Duration(i), Node: "c1", F: history.Acquire, Type: history.Invoke}
@@ -26,15 +25,15 @@ func afterTimeout(conn uint64, closed time.Duration) cause.Facts {
 		{Kind: evidence.Unanswered, Client: "c1", Call: 3, SentAfter: 3, Conn: conn, Sent: 2, Closed: closed},
 	}}
 	l := ledger.Join(h, []struct{ Begin, End int }{{0, 1}, {2, 3}}, "job", true, log)
-	return cause.Facts{
-		Data: &cause.Data{Ledger: l}, Clauses: []cause.Clause{{Fact: cause.Replied, Request: l.Entries[1], To: 3}},
+	return Facts{
+		Data: &Data{Ledger: l}, Clauses: []Clause{{Fact: Replied, Request: l.Entries[1], To: 3}},
 	}
 }
 
 func TestFixFollowsTheFateOfTheRequest(t *testing.T) {
 	for _, test := range []struct {
 		name          string
-		facts         cause.Facts
+		facts         Facts
 		says, refused string
 	}{
 		{"errors/needless/acquire", afterTimeout(1, 0), "used again", "rival"},

@@ -1,14 +1,15 @@
-package repair
+package cause
 
 import "github.com/picklock-dev/picklock/checker/mechanism"
 
 // patternRepairs has a repair for each bug pattern of the built-in locks.
-func patternRepairs() (all []Repair) {
+var patternRepairs = func() map[string]*Repair {
+	all := map[string]*Repair{}
 	for _, m := range mechanism.All() {
-		all = append(all, Repair{"*/pattern/" + m.Name, only(patternFixes[m.Name]), "In " + m.Ref + ", " + m.About + "."})
+		all[m.Name] = &Repair{pattern + "/" + m.Name, only(patternFixes[m.Name]), "In " + m.Ref + ", " + m.About + "."}
 	}
 	return all
-}
+}()
 
 var patternFixes = map[string]string{
 	"loser-enters": "Replace GET and GETSET by one script that takes over only an expired key, or by SET " +

@@ -1,9 +1,7 @@
-package repair
+package cause
 
 import (
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/explain/cause"
-	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
 // byActivity puts the steps for what a client was seen to do before those for one that was merely silent.
@@ -45,34 +43,24 @@ func (s step) showing(shown *sign) step {
 }
 
 // hungUntilTimeout is true if the client did close the connection of a hanging request in the end.
-func hungUntilTimeout(f cause.Facts) bool {
-	c := f.Find(cause.Hung)
+func hungUntilTimeout(f Facts) bool {
+	c := f.Find(Hung)
 	return c != nil && c.Request.Closed != 0 && f.Crash(c.Request.Process, c.Request.Closed) == nil
 }
 
 // endedAfterError is true if no renewer was left after a renewal had failed.
-func endedAfterError(f cause.Facts) bool { return f.Has(cause.RenewerEnded) && f.Has(cause.Replied) }
+func endedAfterError(f Facts) bool { return f.Has(RenewerEnded) && f.Has(Replied) }
 
 // holdEndedEarly is true if the holder did stop, and the violation is that it had to.
-func holdEndedEarly(f cause.Facts) bool { return f.Violation.Kind == checker.KindNotRenewed }
+func holdEndedEarly(f Facts) bool { return f.Violation.Kind == checker.KindNotRenewed }
 
 // mayHaveTimedOut is true of a renewer that seems to hang. A timeout that leaves the connection open is not on record.
-func mayHaveTimedOut(f cause.Facts) bool { return f.Has(cause.Hung) && !f.Has(cause.RenewerEnded) }
+func mayHaveTimedOut(f Facts) bool { return f.Has(Hung) && !f.Has(RenewerEnded) }
 
-// lostItsConnection is true if a client fell silent after the connection of its last request had ended. Other threads
+// LostItsConnection is true if a client fell silent after the connection of its last request had ended. Other threads
 // of its machine may have a working one.
-func lostItsConnection(f cause.Facts) bool {
-	c := f.Find(cause.Replied)
-	return f.Has(cause.Disconnected, cause.WroteInVain) ||
+func (f Facts) LostItsConnection() bool {
+	c := f.Find(Replied)
+	return f.Has(Disconnected, WroteInVain) ||
 		c != nil && c.Request.Arrived == 0 && c.Request.Reset+c.Request.Closed != 0 && polls(f)
-}
-
-// localError is the error in which the calls of a client ended without a request; "" if they did not.
-func localError(f cause.Facts) string {
-	for _, c := range f.Clauses {
-		if (c.Fact == cause.Faulted || c.Fact == cause.FailedAgain) && f.Has(cause.Silent) {
-			return lockcode.KindOf(c.Event.Error)
-		}
-	}
-	return ""
 }

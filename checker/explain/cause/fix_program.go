@@ -1,10 +1,9 @@
-package repair
+package cause
 
 import (
 	"regexp"
 	"strings"
 
-	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/facts/subject"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 )
@@ -15,9 +14,9 @@ type Program struct {
 
 	language string
 	// race is set if a race between threads explains the violation.
-	race *cause.Clause
+	race *Clause
 	// facts is nil for a program that is known only by its declarations.
-	facts *cause.Facts
+	facts *Facts
 }
 
 // traits is a set of things that are true of a program. observe.go finds those that a run shows.
@@ -25,9 +24,9 @@ type traits uint64
 
 const (
 	// What it is, and what it declares.
-	ofLock traits = 1 << iota
-	ofJob
-	ofLoop
+	isLock traits = 1 << iota
+	isJob
+	isLoop
 	builtIn
 	inGo
 	inPython
@@ -118,14 +117,14 @@ func Declared(name string, s *subject.Subject, zooKeeper bool) Program {
 	language, _, _ := strings.Cut(name, "/")
 	guest := language == "python" || language == "node" || language == "java"
 	return Program{
-		subject.Table[traits]{Lock: ofLock, Job: ofJob, Loop: ofLoop}.For(s) | inGo.when(!guest) |
+		subject.Table[traits]{Lock: isLock, Job: isJob, Loop: isLoop}.For(s) | inGo.when(!guest) |
 			inPython.when(language == "python") | onZooKeeper.when(zooKeeper) | onRedis.when(!zooKeeper),
 		language, nil, nil,
 	}
 }
 
 // Observed describes a program by the cause of one of its violations.
-func Observed(f cause.Facts) Program {
+func Observed(f Facts) Program {
 	h := &f.History.Header
 	p := Declared(h.Implementation, subject.Of(h), f.Log.ZooKeeper)
 	p.traits |= builtIn.when(!h.Opaque) | severalServers.when(f.Log.Servers > 1) | replicas.when(f.Spread()) |
@@ -135,7 +134,7 @@ func Observed(f cause.Facts) Program {
 		p.traits |= ofClause(f, &f.Clauses[i])
 	}
 	p.traits |= ofIdleLoops(f)
-	p.race, p.facts = cause.ThreadRace(f.History, f.Clauses), &f
+	p.race, p.facts = ThreadRace(f.History, f.Clauses), &f
 	return p
 }
 
@@ -162,7 +161,7 @@ func (p Program) spell(text string) string {
 	text = strings.NewReplacer(
 		"[key]", either(onZooKeeper, "node", "key"),
 		"[finally]", finally,
-		"[stop]", either(ofLock, "end the hold", either(ofJob, "stop the work", "step down")),
+		"[stop]", either(isLock, "end the hold", either(isJob, "stop the work", "step down")),
 	).Replace(text)
 	text = option.ReplaceAllStringFunc(text, func(word string) string {
 		switch word = strings.Trim(word, "{}"); p.language {

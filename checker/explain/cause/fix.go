@@ -1,31 +1,33 @@
-// Package repair says how to fix each defect and warning, and which defects one change fixes together.
-package repair
+package cause
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/facts/subject"
 )
 
 // Repair is one change to a program. Names share one only if that change removes them all.
 type Repair struct {
-	// names has the defects, with spaces between them. "*" stands for any part of a name.
-	names string
+	// id begins the IDs of its variants. It is set only for a repair that several kinds share.
+	id    string
 	steps []step
 	// Why is the reason for which the program fails without the change.
 	Why string
 }
 
-var table = slices.Concat(acquireRepairs, releaseRepairs, leaseRepairs, dataRepairs, waitRepairs, loopRepairs,
-	callRepairs, warningRepairs, patternRepairs(), generalRepairs)
-
-// Of finds the repair of a defect or a warning; nil if there is no such name.
-func Of(name string) *Repair {
-	if i := slices.IndexFunc(table, func(r Repair) bool { return cause.Matches(r.names, name) }); i >= 0 {
-		return &table[i]
+// RepairOf finds the repair of a defect or a warning; nil if there is no such name.
+func RepairOf(name string) *Repair {
+	if k := Lookup(name); k != nil {
+		return k.Repair
+	}
+	if _, detail, isPattern := strings.Cut(name, "/"+pattern+"/"); isPattern && patternRepairs[detail] != nil {
+		return patternRepairs[detail]
+	}
+	for _, r := range generalRepairs {
+		if r.names.Includes(name) {
+			return r.Repair
+		}
 	}
 	return nil
 }
@@ -40,7 +42,7 @@ type step struct {
 	// extra steps follow the first other one that fits.
 	extra bool
 	// mistake is set for all other steps of a repair, or for none if they only word one change in several ways.
-	mistake cause.Mistake
+	mistake Mistake
 }
 
 func on(needs traits, text string) step   { return step{needs: needs, text: text} }
@@ -61,14 +63,14 @@ func (p Program) suits(s step) bool {
 	return p.has(s.needs) && (s.shown == nil || p.facts != nil && s.shown.holds(*p.facts))
 }
 
-func (s step) fixes(m cause.Mistake) step {
+func (s step) fixes(m Mistake) step {
 	s.mistake = m
 	return s
 }
 
 // MistakeOf says which of the bugs with a name the facts show. It is "" if one change fixes them all.
-func MistakeOf(name string, f cause.Facts) cause.Mistake {
-	r := Of(name)
+func MistakeOf(name string, f Facts) Mistake {
+	r := RepairOf(name)
 	if r == nil || len(r.steps) == 0 || r.steps[0].mistake == "" {
 		return ""
 	}
@@ -86,7 +88,7 @@ const NoFix = "No known fix fits; the counterexample has the facts."
 
 // Fix says what to change in a program that has a defect or a warning. It is "" if there is no such name.
 func (p Program) Fix(name string) string {
-	if Of(name) == nil {
+	if RepairOf(name) == nil {
 		return ""
 	}
 	var texts []string
@@ -114,25 +116,28 @@ func (p Program) Choose(name string) (chosen []Variant) {
 // repairOf prefers what the facts of a run show to what its name says.
 func (p Program) repairOf(name string) *Repair {
 	if p.facts == nil {
-		return Of(name)
+		return RepairOf(name)
 	}
 	if p.race != nil {
 		return &threadRace
 	}
 	flaw := p.facts.FlawBeyond(name)
 	if flaw == nil {
-		return Of(name)
+		return RepairOf(name)
 	}
 	for i := range flawRepairs {
 		if r := &flawRepairs[i]; r.flaw == flaw && r.steps != nil {
 			return &r.Repair
 		}
 	}
-	return Of(flaw.Name)
+	if flaw.Kind == nil {
+		return nil
+	}
+	return flaw.Kind.Repair
 }
 
-// Usual is the fix for a name on one kind of server, without the facts of a run. It is "" if there is none.
-func Usual(name string, zooKeeper bool) string {
+// UsualFix is the fix for a name on one kind of server, without the facts of a run. It is "" if there is none.
+func UsualFix(name string, zooKeeper bool) string {
 	for _, s := range []*subject.Subject{subject.Lock, subject.Job, subject.Loop} {
 		p := Declared("", s, zooKeeper)
 		if p.traits &^= inGo; p.Fix(name) != NoFix {

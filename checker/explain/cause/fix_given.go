@@ -1,9 +1,8 @@
-package repair
+package cause
 
 import (
 	"slices"
 
-	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
 	"github.com/picklock-dev/picklock/checker/history"
@@ -14,8 +13,8 @@ import (
 
 // sawOtherValue is true if a request deleted or replaced a value that its call had just read. So there was no race
 // between the two requests, and the call drew the wrong conclusion.
-func sawOtherValue(f cause.Facts) bool {
-	read := f.Find(cause.Read)
+func sawOtherValue(f Facts) bool {
+	read := f.Find(Read)
 	if read == nil {
 		return false
 	}
@@ -24,59 +23,65 @@ func sawOtherValue(f cause.Facts) bool {
 }
 
 // writtenBy is true if the request that changed a holder's key had a role.
-func writtenBy(role ledger.Role) func(cause.Facts) bool {
-	return func(f cause.Facts) bool { return f.Find(cause.Changed, role) != nil }
+func writtenBy(role ledger.Role) func(Facts) bool {
+	return func(f Facts) bool { return f.Find(Changed, role) != nil }
 }
 
-func releaseSucceeded(f cause.Facts) bool {
-	c := f.Find(cause.Returned, ledger.Release)
+// refusalOnlyRead is true if the request that found the lock taken was a read, which is never refused.
+func refusalOnlyRead(f Facts) bool {
+	c := has(Replied, refusal).find(f.header, f.Clauses)
+	return c != nil && c.Request.OnlyReads()
+}
+
+func releaseSucceeded(f Facts) bool {
+	c := f.Find(Returned, ledger.Release)
 	return c != nil && c.Event.Type == history.OK
 }
 
-func releaseOnlyRead(f cause.Facts) bool {
-	c := f.Find(cause.Replied, ledger.Release)
+func releaseOnlyRead(f Facts) bool {
+	c := f.Find(Replied, ledger.Release)
 	return c != nil && c.Request.Answered(c.To) &&
 		!slices.ContainsFunc(f.Requests(c.Request.Op), func(e *ledger.Entry) bool { return !e.OnlyReads() })
 }
 
 // releasedAfterFault is true if a fault can have caused an early release. A request that fails before it is sent leaves
 // no record.
-func releasedAfterFault(f cause.Facts) bool {
-	c := f.Find(cause.LetGo)
+func releasedAfterFault(f Facts) bool {
+	c := f.Find(LetGo)
 	return c != nil && f.FaultBy(c.Request.Sent)
 }
 
-func panicsWithoutFault(f cause.Facts) bool {
-	c := f.Find(cause.Aborted)
+func panicsWithoutFault(f Facts) bool {
+	c := f.Find(Aborted)
 	return c != nil && c.Event.Command == lockcode.Panic && !f.FaultBy(c.Event.Time)
 }
 
 // neverAsked is true if a handle has failed from its first call on, and none of its calls has sent a request.
-func neverAsked(f cause.Facts) bool {
-	c := f.Find(cause.FailedAgain)
+func neverAsked(f Facts) bool {
+	c := f.Find(FailedAgain)
 	return c != nil && !anyRequest(f, func(e *ledger.Entry) bool { return e.Process == c.Event.Process }) &&
-		f.FailedConnections(c.Event.Node, f.Invocation(f.Op(f.Find(cause.Returned).Event)).Time, c.Event.Time) == nil
+		f.FailedConnections(c.Event.Node, f.Invocation(f.Op(f.Find(Returned).Event)).Time, c.Event.Time) == nil
 }
 
 // parentExists is true if a call failed after it had tried to create a directory that existed.
-func parentExists(f cause.Facts) bool {
-	c := f.Find(cause.Replied)
+func parentExists(f Facts) bool {
+	c := f.Find(Replied)
 	return c != nil && c.Request.Error == "NodeExists" && len(c.Request.Args) > 1 && f.Directories[c.Request.Args[1]]
 }
 
 // countsInTransaction is true if an acquire both counted the holders and added one between MULTI and EXEC.
-func countsInTransaction(f cause.Facts) bool {
-	c := f.Find(cause.Acquired)
+func countsInTransaction(f Facts) bool {
+	c := f.Find(Acquired)
 	return c != nil && slices.ContainsFunc(f.Requests(f.Op(c.Event)), func(e *ledger.Entry) bool {
 		return testsAndAdds(e) && ledger.Verb(e.Args) == "EXEC"
 	})
 }
 
 // permitLostToFault is true if a crash or a failed request kept a thread from returning its permit to a counter.
-func permitLostToFault(f cause.Facts) bool {
-	c := f.Find(cause.Returned)
-	if !f.Has(cause.Unbalanced) || c == nil {
-		return f.Has(cause.Unbalanced) && f.Has(cause.Crashed)
+func permitLostToFault(f Facts) bool {
+	c := f.Find(Returned)
+	if !f.Has(Unbalanced) || c == nil {
+		return f.Has(Unbalanced) && f.Has(Crashed)
 	}
 	op, end := f.Op(c.Event), c.Event
 	if last := ledger.Last(f.Requests(op)); last != nil {
@@ -87,24 +92,24 @@ func permitLostToFault(f cause.Facts) bool {
 }
 
 // skippedAcquire is true if work began without a request, and no fault can have made one fail.
-func skippedAcquire(f cause.Facts) bool {
-	c := f.Find(cause.SentNothing)
+func skippedAcquire(f Facts) bool {
+	c := f.Find(SentNothing)
 	return c != nil && !f.FaultBy(c.To)
 }
 
 // polls is true of a lock whose waiters never subscribe, watch or block.
-func polls(f cause.Facts) bool { return !anyRequest(f, (*ledger.Entry).Watches) }
+func polls(f Facts) bool { return !anyRequest(f, (*ledger.Entry).Watches) }
 
 // pollsSlowly is true if the call of such a waiter sent another request after its silence.
-func pollsSlowly(f cause.Facts) bool {
-	c := f.Find(cause.Silent)
+func pollsSlowly(f Facts) bool {
+	c := f.Find(Silent)
 	return polls(f) && c != nil && c.Request != nil &&
 		slices.ContainsFunc(f.Requests(c.Request.Op), func(e *ledger.Entry) bool { return e.Sent > c.From })
 }
 
 // counterLost is true if the counter fell by no client's doing and without a TTL, as in a restart or an eviction.
-func counterLost(f cause.Facts) bool {
-	c := f.Find(cause.CounterFell)
+func counterLost(f Facts) bool {
+	c := f.Find(CounterFell)
 	if c == nil || c.Value.Previous == nil {
 		return false
 	}
@@ -112,16 +117,16 @@ func counterLost(f cause.Facts) bool {
 	return kind == evidence.Restored || kind == evidence.External
 }
 
-func renewalFailed(f cause.Facts) bool {
-	c := f.Find(cause.Replied, ledger.Renewal)
+func renewalFailed(f Facts) bool {
+	c := f.Find(Replied, ledger.Renewal)
 	return c != nil && ofReply(c).has(requestFailed)
 }
 
-func endedInFailure(f cause.Facts) bool { return f.FailureBeforeSilence() != nil }
+func endedInFailure(f Facts) bool { return f.FailureBeforeSilence() != nil }
 
 // beganOnOldVote is true if the work fits into a lease, but not into what was left of one server's when the work began.
-func beganOnOldVote(f cause.Facts) bool {
-	set, work, h := f.Find(cause.TTLSet), f.Find(cause.Working), &f.History.Header
+func beganOnOldVote(f Facts) bool {
+	set, work, h := f.Find(TTLSet), f.Find(Working), &f.History.Header
 	if f.Log.Servers < 2 || set == nil || work == nil || h.Job == nil || h.Job.Longest > h.Lease {
 		return false
 	}

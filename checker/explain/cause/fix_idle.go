@@ -1,11 +1,10 @@
-package repair
+package cause
 
 import (
 	"slices"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
 	"github.com/picklock-dev/picklock/checker/facts/impact"
@@ -13,17 +12,17 @@ import (
 )
 
 // ofIdleLoops finds the last events of the loops that have ended, or that no longer ask for the lock.
-func ofIdleLoops(f cause.Facts) (t traits) {
-	if f.Violation.Kind != checker.KindNoDuty || f.Has(cause.Stayed) {
+func ofIdleLoops(f Facts) (t traits) {
+	if f.Violation.Kind != checker.KindNoDuty || f.Has(Stayed) {
 		return 0
 	}
 	for _, c := range f.Clauses {
 		switch c.Fact {
-		case cause.SentNothing:
+		case SentNothing:
 			t |= lastEventOf(f, c.Event, c.To)
-		case cause.OnlyRead:
+		case OnlyRead:
 			t |= expiredSession(f, c.Event, c.To)
-		case cause.CallEnded:
+		case CallEnded:
 			t |= lastEventOf(f, c.Event, c.Event.Time)
 		}
 	}
@@ -31,7 +30,7 @@ func ofIdleLoops(f cause.Facts) (t traits) {
 }
 
 // lastEventOf says what had last happened by an instant to the loop that an event belongs to. It is 0 after a success.
-func lastEventOf(f cause.Facts, loop *history.Event, until time.Duration) traits {
+func lastEventOf(f Facts, loop *history.Event, until time.Duration) traits {
 	stop := f.LastEvent(until, func(e *history.Event) bool {
 		return e.F == history.Stop && e.Process == loop.Process && e.Index > loop.CallID
 	})
@@ -73,7 +72,7 @@ func leavesKey(e *ledger.Entry) bool {
 }
 
 // isRoutine reports whether some loop has gone on after such a request had changed nothing, as a follower does.
-func isRoutine(f cause.Facts, refused *ledger.Entry) bool {
+func isRoutine(f Facts, refused *ledger.Entry) bool {
 	return anyRequest(f, func(e *ledger.Entry) bool {
 		alike := ledger.Verb(e.Args) == ledger.Verb(refused.Args) && slices.Equal(e.Stack, refused.Stack)
 		return alike && e.Versions == nil && e.Arrived != 0 && e.Error == refused.Error &&
@@ -88,7 +87,7 @@ const roundGap = 50 * time.Millisecond
 
 // lastRound lists the last requests of a loop that followed each other without a pause, such as a failed renewal and
 // the release in its error handler.
-func lastRound(f cause.Facts, loop *history.Event, until time.Duration) []*ledger.Entry {
+func lastRound(f Facts, loop *history.Event, until time.Duration) []*ledger.Entry {
 	sent := ledger.Filter(f.Entries, func(e *ledger.Entry) bool {
 		return f.From(e, loop.Process) && e.SentAfter >= loop.CallID && e.Sent <= until && !e.Uncached()
 	})
@@ -102,14 +101,14 @@ func lastRound(f cause.Facts, loop *history.Event, until time.Duration) []*ledge
 
 // followsAtOnce takes a release for the reaction to any request before it that had no reply, since a timeout is not
 // always on record.
-func followsAtOnce(f cause.Facts, before, e *ledger.Entry) bool {
+func followsAtOnce(f Facts, before, e *ledger.Entry) bool {
 	ended := max(before.Arrived, before.Reset, before.Closed)
 	releases := slices.ContainsFunc(e.Versions, func(v *ledger.Version) bool { return !v.Exists() && f.IsLockKey(v.Key) })
 	return ended != 0 && (e.Sent-ended).Abs() < roundGap || releases && !before.Answered(e.Sent)
 }
 
 // expiredSession is keyExpired if ZooKeeper has ended a session of the loop's process since its last duty.
-func expiredSession(f cause.Facts, loop *history.Event, until time.Duration) traits {
+func expiredSession(f Facts, loop *history.Event, until time.Duration) traits {
 	since := f.Event(loop.CallID).Time
 	if duty := lastDuty(f, loop, until); duty != nil {
 		since = duty.Time
@@ -119,7 +118,7 @@ func expiredSession(f cause.Facts, loop *history.Event, until time.Duration) tra
 	}))
 }
 
-func lastDuty(f cause.Facts, loop *history.Event, until time.Duration) *history.Event {
+func lastDuty(f Facts, loop *history.Event, until time.Duration) *history.Event {
 	return f.LastEvent(until, func(e *history.Event) bool {
 		return e.F == history.Duty && e.Process == loop.Process && e.Index > loop.CallID
 	})
