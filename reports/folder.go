@@ -47,11 +47,10 @@ type Run struct {
 	Fix string
 	// Rating is the level, effect and precondition of that defect over its campaign; empty = unknown.
 	Rating string
-	// Result is what the run shows in the table of compare, which excuses nothing. The page then has it in place of the
-	// verdicts, and draws the excused parts of holds too.
+	// Result is what a cell of the table would call the violation of a measurement. It heads the page.
 	Result string
-	// UnexcusedVerdicts are Porcupine's verdicts on an overlap of that table, and Visualization writes its page of the
-	// violation. Both are nil for any other run.
+	// UnexcusedVerdicts are Porcupine's verdicts on a measurement with an overlap. Visualization writes its page of the
+	// overlap that Story shows or names. Both are nil for any other run.
 	UnexcusedVerdicts map[checker.Property]checker.Result
 	Visualization     func(io.Writer) error
 	// Evidence is that of a fully traced run, and nil otherwise.
@@ -117,7 +116,8 @@ func Draft(dir string, run Run) error {
 		return f.err
 	}
 	trace, unread := spacetime.ReadTrace(&traced)
-	page := run.page(trace)
+	page := page.WithEvidence(run.Timeline, run.Verdicts, run.Story, trace, run.Evidence)
+	page.Result = run.Result
 	if page.Story != nil {
 		page.Story.Defect, page.Story.Rating = run.Defect, run.Rating
 		onZooKeeper := run.Evidence != nil && run.Evidence.ZooKeeper
@@ -157,16 +157,6 @@ func Draft(dir string, run Run) error {
 	return f.err
 }
 
-func (run *Run) page(trace []spacetime.Entry) *spacetime.Page {
-	if run.Result == "" || run.Story == nil {
-		return page.WithEvidence(run.Timeline, run.Verdicts, run.Story, trace, run.Evidence)
-	}
-	shown := []checker.Verdict{{Violations: []checker.Violation{run.Story.Violation}}}
-	p := page.WithEvidence(run.Timeline.Unexcused(), shown, run.Story, trace, run.Evidence)
-	p.Result, p.Verdicts = run.Result, nil
-	return p
-}
-
 // writeSearch writes Porcupine's page of the first lock whose answers fit no order, if there is one.
 func (f *filler) writeSearch(run *Run) (written bool) {
 	var page bytes.Buffer
@@ -183,6 +173,9 @@ func (f *filler) writeSearch(run *Run) (written bool) {
 func (run *Run) drawSearch(w io.Writer) error {
 	if run.Visualization != nil {
 		return run.Visualization(w)
+	}
+	if run.Timeline.Header.HasTableResults() { // any overlap is unrelated to its story
+		return nil
 	}
 	for _, v := range run.Verdicts {
 		if v.Property == checker.Linearizability && len(v.Violations) > 0 {

@@ -134,6 +134,19 @@ func (r *calls) keptOut(h *hold) bool {
 
 func (r *Report) has(kind Kind) bool { return r.Find(kind) != nil }
 
+// OverlapFrom returns the overlap that begins at a time, or nil.
+func (r *Report) OverlapFrom(start time.Duration) *Anomaly {
+	for i, h := range r.calls.holds {
+		if h.grant.Time != start {
+			continue
+		}
+		if a := overlapOfLast(r.calls.holds[:i+1]); len(a.Events) > r.permits {
+			return a
+		}
+	}
+	return nil
+}
+
 // OverlapBehind returns the overlap from which a stale write follows: its writer still relied on the lock when a later
 // holder was granted it. It is nil if the writer's hold had ended by then, so that only the write was late.
 // A refused write follows from an overlap if its writer was granted the lock while another client held it.

@@ -22,13 +22,13 @@ type Picture struct {
 	Blamed int
 }
 
-// Picture shows an overlap, up to its grant. The model is the lock whose holds can expire if the history is not
-// linearizable, and otherwise that of mutual exclusion. A row for the server has the deciding expiry.
-func (r *Report) Picture(clientOf func(history.Event) string) (p Picture, err error) {
-	model, operations, overlap := r.shownOverlap()
+// Picture shows an overlap, up to its grant. The model is the lock whose holds can expire if that grant is the first
+// that is not linearizable, and otherwise that of mutual exclusion. A row for the server has the deciding expiry.
+func (r *Report) Picture(overlap *Anomaly, clientOf func(history.Event) string) (p Picture, err error) {
 	if overlap == nil {
 		return p, errors.New("the history has no overlap")
 	}
+	model, operations := r.showing(overlap)
 	model.DescribeOperation = func(input, _ any) string { return input.(operation).describe(clientOf) }
 	model.DescribeState = describeState
 
@@ -58,24 +58,29 @@ func (r *Report) Picture(clientOf func(history.Event) string) (p Picture, err er
 	return p, nil
 }
 
-// shownOverlap returns the model that an overlap violates, and the operations that show it.
-func (r *Report) shownOverlap() (porcupine.Model, []porcupine.Operation, *Anomaly) {
+// showing returns the model that an overlap violates, and the operations that show it.
+func (r *Report) showing(overlap *Anomaly) (porcupine.Model, []porcupine.Operation) {
+	grant := overlap.LastGrant().Index
 	if holds, _ := r.illegalGrants(); holds != nil {
-		overlap := r.illegalOverlap(holds)
-		s := r.stretchSince(holds, overlap.Events[0].Index)
-		model := r.expiringLock(s.free)
-		_, operations := decide(model, s.holds)
-		return model, operations, overlap
+		if illegal := r.illegalOverlap(holds); illegal.LastGrant().Index == grant {
+			s := r.stretchSince(holds, illegal.Events[0].Index)
+			model := r.expiringLock(s.free)
+			_, operations := decide(model, s.holds)
+			return model, operations
+		}
 	}
 	holds := untilFirstOverlap(r.calls.holds, r.permits)
-	if holds == nil {
-		return porcupine.Model{}, nil, nil
+	if holds[len(holds)-1].grant.Index != grant { // Porcupine would stop at the earlier overlap
+		holds = slices.DeleteFunc(slices.Clone(r.calls.holds), func(h *hold) bool {
+			return !slices.ContainsFunc(overlap.Events, func(e history.Event) bool { return e.Index == h.grant.Index })
+		})
+		return lockModel(r.permits), operationsOf(holds, func(*hold) bool { return false })
 	}
 	// The page has the latest holds, and those that are still open. If that makes too many, their waits are left out.
 	recent := max(len(holds)-bounded.MaxConcurrent, 0)
 	earlier := holdersAt(holds[:recent], holds[len(holds)-1])
 	movable := func(*hold) bool { return earlier == nil }
-	return lockModel(r.permits), operationsOf(slices.Concat(earlier, holds[recent:]), movable), overlapOfLast(holds)
+	return lockModel(r.permits), operationsOf(slices.Concat(earlier, holds[recent:]), movable)
 }
 
 // annotationOf places an expiry before the first event that is not earlier.

@@ -1,6 +1,7 @@
 package anomaly
 
 import (
+	"cmp"
 	"io"
 
 	"github.com/anishathalye/porcupine"
@@ -9,7 +10,8 @@ import (
 )
 
 func visualize(r *Report, w io.Writer) error {
-	p, err := r.Picture(func(grant history.Event) string { return grant.Node })
+	overlap := cmp.Or(r.Linearizability().Violation, r.Find(Overlap))
+	p, err := r.Picture(overlap, func(grant history.Event) string { return grant.Node })
 	if err != nil {
 		return err
 	}

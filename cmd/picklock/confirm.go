@@ -20,7 +20,6 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
-	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/confirm"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -90,19 +89,10 @@ func (c *confirmCommand) run(cmd *cobra.Command, name string) error {
 	if err != nil {
 		return cli.Internal(fmt.Errorf("confirm %s: %w", name, err))
 	}
-	var shown []story.Story
-	if played.Shows {
-		shown = append(shown, artifact.Story(played.Outcome, played.Choice))
-	}
-	if setup.Scenario.AsDeployed || setup.Scenario.BlackBox && file.Holds { // a run of compare needs no violation
-		shown = append(shown, artifact.Unreported(setup, played.Outcome)...)
-	}
-	if shown == nil {
+	if !played.Shows {
 		return fmt.Errorf("%s: the violation no longer occurs: there is nothing to confirm", name)
 	}
-	for _, s := range shown {
-		cli.WriteLine(cmd.OutOrStdout(), "", s.Headline)
-	}
+	cli.WriteLine(cmd.OutOrStdout(), "", artifact.Story(played.Outcome, played.Choice).Headline)
 	ask := c.askRedis
 	if setup.Scenario.Server == scenarios.ZooKeeperMachine {
 		ask = c.askZooKeeper

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"io"
 	"maps"
+	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -50,9 +51,7 @@ func TestEveryCommandAgreesWithTheTable(t *testing.T) {
 				t.Errorf("%s: the table has %v, and check prints\n%s", dir, table, text)
 			}
 		}
-		if table != nil {
-			expectSameSentences(t, folder, dir)
-		}
+		expectSameCounterexample(t, folder, dir)
 	}
 	if seen[checker.Violated] == 0 || seen[checker.Holds] == 0 {
 		t.Errorf("the second verdicts were %v", seen)
@@ -70,18 +69,32 @@ func unexcusedIn(t *testing.T, document string) map[checker.Property]checker.Res
 	return parsed.Unexcused
 }
 
-// expectSameSentences looks for the verdicts of a saved counterexample in its replay and on its pages.
-func expectSameSentences(t *testing.T, folder, dir string) {
+// expectSameCounterexample wants a saved counterexample from its replay, and its overlap on its pages.
+func expectSameCounterexample(t *testing.T, folder, dir string) {
 	t.Helper()
-	verdicts := regexp.MustCompile(`(Mutual exclusion|Linearizability of the grants) (is violated|holds):`)
-	want := verdicts.FindAllString(read(t, filepath.Join(dir, "story.txt")), -1)
-	replayed, _ := run(t, folder, "replay", dir)
-	for name, text := range map[string]string{
-		"the replay": replayed, "the report": dataOfReport(t, filepath.Join(dir, "report.html")),
-		"Porcupine's page": read(t, filepath.Join(dir, "linearizability.html")),
-	} {
-		if len(want) != 2 || !strings.Contains(text, want[0]) || !strings.Contains(text, want[1]) {
-			t.Errorf("%s: %s lacks %q", dir, name, want)
+	words := func(text string) string { return strings.Join(strings.Fields(text), " ") }
+	saved := words(regexp.MustCompile(`(?m)^on time:\n.*`).ReplaceAllString(read(t, filepath.Join(dir, "story.txt")), ""))
+	replayed, code := run(t, folder, "replay", dir)
+	steps, _, _ := strings.Cut(saved, " cause: ") // a terminal has a shorter cause
+	if code != 1 || !strings.HasPrefix(words(replayed), steps) {
+		t.Errorf("%s: its replay exits with %d after\n%s\nwant\n%s", dir, code, replayed, steps)
+	}
+	page := filepath.Join(dir, "linearizability.html")
+	overlap := regexp.MustCompile(`Mutual exclusion is violated: (.*?) held the lock from (\S+)`).FindStringSubmatch(saved)
+	if _, err := os.Stat(page); (err == nil) != (overlap != nil) {
+		t.Errorf("%s has the overlap %q, and Porcupine's page: %v", dir, overlap, err)
+	}
+	if overlap == nil {
+		return
+	}
+	named := "overlap of " + overlap[1] + " that began at " + overlap[2]
+	if !strings.HasPrefix(filepath.Base(dir), "overlap") && !strings.Contains(saved, named) {
+		t.Errorf("%s: its cause does not name the %s", dir, named)
+	}
+	second := regexp.MustCompile(`Linearizability of the grants [a-z ]+:`).FindString(saved)
+	for _, text := range []string{dataOfReport(t, filepath.Join(dir, "report.html")), read(t, page)} {
+		if second == "" || !strings.Contains(text, overlap[0]) || !strings.Contains(text, second) {
+			t.Errorf("%s: a page lacks %q or %q", dir, overlap[0], second)
 		}
 	}
 }

@@ -113,15 +113,12 @@ func (r *replayCommand) traced(setup *runner.Setup) {
 	}
 }
 
-// keep writes the folder of a run that was replayed, if one is wanted.
-func (r *replayCommand) keep(out io.Writer, setup runner.Setup, outcome *runner.Outcome) error {
+// keep writes the folder of a run that was replayed, if one is wanted. Without a property it has any violation.
+func (r *replayCommand) keep(out io.Writer, setup runner.Setup, outcome *runner.Outcome, p checker.Property) error {
 	if r.out == "" {
 		return nil
 	}
-	run := save.RunOf(setup, outcome, "")
-	if setup.Scenario.AsDeployed {
-		artifact.AsInTable(&run, setup, outcome)
-	}
+	run := save.RunOf(setup, outcome, p)
 	if err := save.WriteRun(r.out, run, originOf(r.in, r.out, "")); err != nil {
 		return cli.Internal(err)
 	}
@@ -167,20 +164,8 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 		return cli.Internal(fmt.Errorf("replay %s: %w", name, err))
 	}
 	if played.Shows {
-		explain := artifact.Story
-		if setup.Scenario.AsDeployed {
-			explain = artifact.TableStory
-		}
-		s := explain(played.Outcome, played.Choice)
-		s = artifact.WithVerdicts(s, played.Outcome.Timeline.History, setup.Scenario.AsDeployed)
+		s := artifact.WithVerdicts(artifact.Story(played.Outcome, played.Choice), played.Timeline.History)
 		fmt.Fprintf(out, "%s\n", s.Wrapped(save.TerminalWidth(out)))
-	}
-	ofTable := setup.Scenario.AsDeployed
-	if setup.Scenario.BlackBox { // as the runs of compare are
-		for _, s := range artifact.Unreported(setup, played.Outcome) {
-			ofTable = true
-			fmt.Fprintf(out, "%s\n", s.Wrapped(save.TerminalWidth(out)))
-		}
 	}
 	sameProgram := isThisBuild(file.Program) && r.in.Pkg == nil // the lock of a test changes without a version
 	r.writeSameness(out, file, played, setup.Transport)
@@ -189,8 +174,6 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 		cli.WriteLine(out, "violation reproduced: ", string(file.Property)+", but no longer by "+file.Mechanism)
 	case played.Shows:
 		cli.WriteLine(out, "violation reproduced: ", file.Violation())
-	case file.Holds && ofTable:
-		cli.WriteLine(out, "a CI check reports no violation of ", file.Violation())
 	case file.Holds && isExcused(played.Outcome, file.Property):
 		cli.WriteLine(out, "excused after a fault, so not violated, as the file says: ", file.Violation())
 	case file.Holds:
@@ -201,11 +184,11 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 	if text, warns := played.Outcome.Warnings[scenarios.HungCall]; warns && file.Property == checker.Recovery {
 		cli.WriteLine(out, "warning hung-call: ", text)
 	}
-	if err := r.keep(out, setup, played.Outcome); err != nil {
+	if err := r.keep(out, setup, played.Outcome, played.Choice.Property); err != nil {
 		return err
 	}
-	if ofTable {
-		results := strings.Join(artifact.TableResults(setup, played.Outcome), "; ")
+	if played.Timeline.Header.HasTableResults() {
+		results := strings.Join(artifact.TableResults(played.Outcome), "; ")
 		cli.WriteLine(out, "result with nothing excused: ", cmp.Or(results, "ok"))
 	}
 	switch {
@@ -250,7 +233,7 @@ func (r *replayCommand) replayScript(out io.Writer, name string) error {
 	}
 	same := events == script.Expected || !r.rewrite && script.Matches(events)
 	fmt.Fprint(out, events)
-	if err := r.keep(out, script.Setup, outcome); err != nil {
+	if err := r.keep(out, script.Setup, outcome, ""); err != nil {
 		return err
 	}
 	switch {

@@ -66,7 +66,7 @@ func (r *replayCommand) shrinkReplay(cmd *cobra.Command, name string) error {
 		return cli.Internal(fmt.Errorf("replay %s: %w", name, err))
 	}
 	shrink := &search.Shrink{Setup: setup, Wanted: file.Wanted}
-	if played.OtherPattern {
+	if played.OtherPattern || played.Shows && file.Property == "" {
 		shrink.Wanted = played.Choice.Wanted()
 	}
 	indexed := ""

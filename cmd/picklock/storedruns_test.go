@@ -144,8 +144,8 @@ func TestStoredRunsKeepTheirResults(t *testing.T) {
 				r.expect(cli.ExitViolation, "^violation reproduced: ", args...)
 			case path.Base(file) == "shrunk.txt":
 				r.expect(cli.ExitViolation, "^the (run|result) is as", args...)
-			case strings.Contains(text, "\nholds "):
-				r.expect(cli.ExitExpected, "as the file says: |^a CI check reports no violation", args...)
+			case strings.Contains(text, "\nholds ") && !strings.Contains(file, "/compare/"): // those of the table are bad runs
+				r.expect(cli.ExitExpected, "as the file says: ", args...)
 			default:
 				r.expect(cli.ExitViolation, "^violation reproduced: ", args...)
 			}

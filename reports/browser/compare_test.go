@@ -89,8 +89,8 @@ func (b *browser) followResult(result string) {
 		chromedp.WaitReady(chromedp.CSS(`#picture[data-ready="true"]`)))
 	b.settle()
 	b.picture("compare-" + result)
-	if got := b.text("#result.violated"); !strings.HasPrefix(got, resultNames[result]) || b.count(".holds") > 0 {
-		b.t.Errorf("the counterexample of %q has the heading %q, or says that something holds", result, got)
+	if got := b.text("#result.violated"); !strings.HasPrefix(got, resultNames[result]) {
+		b.t.Errorf("the counterexample of %q has the heading %q", result, got)
 	}
 	b.press("0")
 	if b.count("#picture .arrow") == 0 || result != "stuck" && b.count("#picture .bar.hold") < 2 ||

@@ -287,19 +287,6 @@ func (t *teller) faultEnds() (steps []ranked) {
 	return steps
 }
 
-const excusedHold = "its hold stops counting: a limitation excuses it"
-
-// WithoutExcuses words the story for a report in which no limitation excuses a holder.
-func (s Story) WithoutExcuses() Story {
-	s.Steps = slices.Clone(s.Steps)
-	for i := range s.Steps {
-		if s.Steps[i].Text == excusedHold {
-			s.Steps[i].Text = "its hold is no longer guaranteed"
-		}
-	}
-	return s
-}
-
 // holdEnds are the deadlines at which clients stopped relying on the lock.
 func (t *teller) holdEnds() (steps []ranked) {
 	text := "its hold reaches its deadline"
@@ -312,7 +299,7 @@ func (t *teller) holdEnds() (steps []ranked) {
 			if !slices.ContainsFunc(t.c.Events, func(e history.Event) bool {
 				return e.Process == hold.Process && e.Deadline == hold.End
 			}) && t.c.Header.Opaque {
-				words = excusedHold
+				words = t.excusedHold()
 			}
 			words = cmp.Or(t.voice.Words.Excused, words)
 			step := derived(hold.End, t.c.Name(hold.Process), words, rounding)
@@ -323,6 +310,13 @@ func (t *teller) holdEnds() (steps []ranked) {
 		}
 	}
 	return steps
+}
+
+func (t *teller) excusedHold() string {
+	if t.c.Header.Excuses() {
+		return "its hold stops counting: a limitation excuses it"
+	}
+	return "its hold is no longer guaranteed"
 }
 
 // faultWords does not take the name of a trigger for a fact: a fault for a renewal hits any request during a hold.

@@ -7,9 +7,11 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/anomaly/verdict"
 	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/base/visible"
@@ -183,6 +185,9 @@ func title(header *history.Header, property checker.Property) string {
 		run = append(run, header.Implementation)
 	}
 	name := string(property)
+	if measure.IsResult(property) {
+		return strings.TrimSuffix(verdict.Name(verdict.KindOf(property))+": "+strings.Join(run, ", "), ": ")
+	}
 	if property == checker.Linearizability && header.HasTableResults() {
 		name += " of the grants"
 	} else if property == checker.Linearizability {

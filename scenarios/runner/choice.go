@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"slices"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -63,7 +64,8 @@ func (o *Outcome) find(w Wanted) (Choice, bool) {
 	}
 	for i := range o.Mechanisms {
 		f := &o.Mechanisms[i]
-		if w.fits(f.Property, f.Violation) && (w.Mechanism == "" || mechanism.Is(f.Mechanism.Ref, w.Mechanism)) {
+		isWanted := w.Mechanism == "" && o.lists(f) || w.Mechanism != "" && mechanism.Is(f.Mechanism.Ref, w.Mechanism)
+		if isWanted && w.fits(f.Property, f.Violation) {
 			return Choice{Property: f.Property, Violation: f.Violation, Finding: f}, true
 		}
 	}
@@ -86,4 +88,12 @@ func (o *Outcome) find(w Wanted) (Choice, bool) {
 		return Choice{}, false
 	}
 	return *overdue, true
+}
+
+// lists reports whether a finding's violation is among the verdicts. A measurement lists only one of its overlaps.
+func (o *Outcome) lists(f *mechanism.Finding) bool {
+	if f.Property != checker.MutualExclusion || o.Timeline == nil || !o.Timeline.Header.HasTableResults() {
+		return true
+	}
+	return slices.Equal(o.Verdicts[0].Violations[0].Events, f.Violation.Events)
 }

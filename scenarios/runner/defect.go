@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/anomaly/verdict"
 	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/mechanism"
@@ -60,6 +61,11 @@ func (o *Outcome) findDefect(w Wanted) (Choice, bool) {
 		}
 	}
 	return Choice{}, false
+}
+
+// Name gives a violation its defect, whether or not the verdicts list it.
+func (o *Outcome) Name(choice Choice) Choice {
+	return o.namer()(cause.Violated{Property: verdict.ExplainedAs(choice.Property), Violation: choice.Violation})
 }
 
 // namer returns what gives the violations of the outcome their defects.

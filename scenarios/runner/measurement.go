@@ -22,7 +22,7 @@ func furtherProperties(recorded []checker.Property) []checker.Property {
 // violated is known.
 func (rec *recording) addTableResults() {
 	o := rec.outcome
-	results, further := verdict.Of(rec.history), verdict.Without(o.Verdicts)
+	results, further := verdict.Of(o.Timeline), verdict.Without(o.Verdicts)
 	if o.Timeline.Unsupported() != "" || o.violates(checker.LockCode) {
 		results = slices.DeleteFunc(results, func(v checker.Verdict) bool { return v.Result != checker.Violated })
 	}
@@ -31,7 +31,26 @@ func (rec *recording) addTableResults() {
 		o.Mechanisms = slices.DeleteFunc(o.Mechanisms, func(f mechanism.Finding) bool {
 			return f.Property == checker.MutualExclusion
 		})
+		return
 	}
+	o.attachPatterns(results[0].Violations[0])
+}
+
+// attachPatterns makes the bug patterns that were found for an overlap explain its verdict, and puts them first.
+func (o *Outcome) attachPatterns(overlap checker.Violation) {
+	isOther := func(process int) bool { return !slices.Contains(overlap.Processes, process) }
+	var attached, others []mechanism.Finding
+	for _, f := range o.Mechanisms {
+		v := f.Violation
+		if f.Property != checker.MutualExclusion || v.Kind != checker.KindOverlap || v.From != overlap.From ||
+			slices.ContainsFunc(v.Processes, isOther) {
+			others = append(others, f)
+			continue
+		}
+		f.Violation = overlap
+		attached = append(attached, f)
+	}
+	o.Mechanisms = append(attached, others...)
 }
 
 // stuckAfter is for how long a client must wait in vain to be stuck. The table allows for the longest timeouts of the

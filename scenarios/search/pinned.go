@@ -156,6 +156,9 @@ func isScriptFile(name string) bool {
 
 // Violation names the violation that the file is about.
 func (r *Replay) Violation() string {
+	if r.Property == "" {
+		return "a bad result of the table"
+	}
 	if r.Mechanism == "" {
 		return string(r.Property)
 	}

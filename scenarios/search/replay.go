@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/anomaly/verdict"
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/faults"
@@ -252,6 +253,7 @@ func (f Files) parseReplay(name, text string) (*Replay, error) {
 	if err != nil {
 		return nil, err
 	}
+	r.upgradeTableRun(version)
 	return r, nil
 }
 
@@ -376,12 +378,23 @@ func (r *Replay) Play(t *testing.T, setup runner.Setup) (*Played, error) {
 // "holds" with a pattern rules out that pattern alone.
 func (r *Replay) judge(outcome *runner.Outcome) *Played {
 	played := &Played{Outcome: outcome, Same: outcome.Hash == r.Hash}
-	played.Choice, played.Shows = outcome.Find(r.Wanted)
+	played.Choice, played.Shows = outcome.Find(r.sought()...)
 	if !played.Shows && !r.Holds && r.Mechanism != "" {
 		played.Choice, played.Shows = outcome.Find(runner.Wanted{Property: r.Property, Kind: r.Kind})
 		played.OtherPattern = played.Shows
 	}
 	return played
+}
+
+// sought is the file's violation. Without a property, it is any of the table's results.
+func (r *Replay) sought() (all []runner.Wanted) {
+	if r.Property != "" {
+		return []runner.Wanted{r.Wanted}
+	}
+	for _, p := range verdict.Properties {
+		all = append(all, runner.Wanted{Property: p})
+	}
+	return all
 }
 
 // ReadReplay reads a replay file, or the one in a folder, and makes the setup of its run.

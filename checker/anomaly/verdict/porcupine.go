@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 
@@ -17,11 +18,19 @@ type Porcupine struct {
 	anomaly.Linearizability
 
 	Report *anomaly.Report
+	// shown is the overlap that the verdicts and the page are about.
+	shown *anomaly.Anomaly
 }
 
 // ByPorcupine checks the overlaps of a report for linearizability.
 func ByPorcupine(report *anomaly.Report) Porcupine {
-	return Porcupine{report.Linearizability(), report}
+	second := report.Linearizability()
+	return Porcupine{second, report, cmp.Or(second.Violation, report.Find(anomaly.Overlap))}
+}
+
+// OfMeasurement checks the history of a run that has the table's results.
+func OfMeasurement(h *history.History) Porcupine {
+	return ByPorcupine(new(anomaly.CheckWithLateService(h)))
 }
 
 // OverlapIn returns nil unless the history is that of a run of the table or of a sweep, and has an overlap.
@@ -36,20 +45,23 @@ func OverlapIn(h *history.History) *Porcupine {
 	return &v
 }
 
-// Overlap prefers the one that is not linearizable to the first one. It is nil if there is none.
-func (v Porcupine) Overlap() *anomaly.Anomaly {
-	if v.Violation != nil {
-		return v.Violation
-	}
-	return v.Report.Find(anomaly.Overlap)
-}
+// Overlap is the one that About has chosen. By default it is the one that is not linearizable, or else the first. It
+// is nil if there is none.
+func (v Porcupine) Overlap() *anomaly.Anomaly { return v.shown }
 
-// Shown is the anomaly that a counterexample shows in place of the first of its kind.
-func (v Porcupine) Shown(a anomaly.Anomaly) anomaly.Anomaly {
-	if a.Kind == anomaly.Overlap {
-		return *v.Overlap()
+// About returns the verdicts on the overlap that a violation is, or follows from.
+func (v Porcupine) About(p checker.Property, violation checker.Violation) Porcupine {
+	switch kind := KindOf(p); kind {
+	case anomaly.Overlap:
+		if v.shown != nil && v.shown.From != violation.From { // a bug pattern can be in any overlap
+			v.shown = v.Report.OverlapFrom(violation.From)
+		}
+	case anomaly.StaleWrite, anomaly.Refused:
+		v.shown = v.Report.OverlapBehind(*v.Report.Find(kind))
+	default:
+		v.shown = nil
 	}
-	return a
+	return v
 }
 
 // On is the second verdict on one overlap. Nothing is known of those after the first that is not linearizable.
@@ -67,7 +79,7 @@ func (v Porcupine) On(overlap anomaly.Anomaly) checker.Result {
 
 // Phrase is the name of one of the history's anomalies, and for an overlap also the second verdict.
 func (v Porcupine) Phrase(kind anomaly.Kind) string {
-	if kind != anomaly.Overlap {
+	if kind != anomaly.Overlap || v.Overlap() == nil {
 		return Name(kind)
 	}
 	return Name(kind) + Qualifier(v.On(*v.Overlap()))
@@ -79,19 +91,20 @@ func (v Porcupine) Both() []checker.Verdict {
 	if a == nil {
 		return nil
 	}
+	tl := checker.NewTimeline(v.Report.History())
 	exclusion := checker.Verdict{
 		Property: checker.MutualExclusion, Result: checker.Violated,
-		Why: fmt.Sprintf("%s held the lock %s", Holders(*a), quantity.Span(a.From, a.To)),
+		Why: fmt.Sprintf("%s held the lock %s", Holders(tl, *a), quantity.Span(a.From, a.To)),
 	}
 	second := checker.Verdict{Property: checker.Linearizability, Result: v.On(*a)}
 	switch grant := a.LastGrant(); second.Result {
 	case checker.Violated:
-		second.Why = fmt.Sprintf("no expiry explains the grant to %s at %s", v.clientNames()(grant),
+		second.Why = fmt.Sprintf("no expiry explains the grant to %s at %s", tl.Name(grant.Process),
 			quantity.Seconds(grant.Time))
 	case checker.Holds:
 		second.Why = whyLinearizable
 	default:
-		second.Why = string(v.Obstacle)
+		second.Why = cmp.Or(string(v.Obstacle), "an earlier grant of this run is not linearizable")
 	}
 	if expiry, found := v.Report.ExpiryIn(*a); found {
 		second.Why += "; " + expiry.String()
@@ -114,21 +127,16 @@ func (v Porcupine) Sentences() (lines []string) {
 	return lines
 }
 
-// clientNames names the client of an event as the steps of a counterexample do, such as c1/2 for a second thread.
-func (v Porcupine) clientNames() func(history.Event) string {
-	tl := checker.NewTimeline(v.Report.History())
-	return func(e history.Event) string { return tl.Name(e.Process) }
-}
-
 // WritePage writes Porcupine's visualization. Its headline is the verdict of the model that is drawn.
 func (v Porcupine) WritePage(w io.Writer) error {
-	name, sentences := v.clientNames(), v.Sentences()
-	picture, err := v.Report.Picture(name)
+	tl, sentences := checker.NewTimeline(v.Report.History()), v.Sentences()
+	name := func(e history.Event) string { return tl.Name(e.Process) }
+	picture, err := v.Report.Picture(v.Overlap(), name)
 	if err != nil {
 		return err
 	}
 	caption := porcupinepage.Caption{Rows: picture.Rows, Blamed: picture.Blamed}
-	if v.Violation != nil {
+	if v.On(*v.Overlap()) == checker.Violated {
 		caption.Headline, caption.Note = sentences[1], sentences[0]
 	} else {
 		caption.Headline = sentences[0]

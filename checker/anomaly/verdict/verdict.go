@@ -7,7 +7,6 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/anomaly"
-	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/measure"
 )
 
@@ -16,39 +15,86 @@ var Properties = []checker.Property{
 	checker.MutualExclusion, checker.Linearizability, measure.StaleWrite, measure.Stuck, measure.TokenRefused,
 }
 
-// Of returns the five verdicts on the history of a measurement.
-func Of(h *history.History) []checker.Verdict {
-	report := anomaly.CheckWithLateService(h)
-	on := func(p checker.Property, kind anomaly.Kind, holds, untested string) checker.Verdict {
-		if a := report.Find(kind); a != nil {
-			return violated(p, Violation(&h.Header, *a))
+// results has the property of each kind of anomaly, and the property of a gate whose defects name it.
+var results = []struct {
+	kind                  anomaly.Kind
+	property, explainedAs checker.Property
+}{
+	{anomaly.Overlap, checker.MutualExclusion, checker.MutualExclusion},
+	{anomaly.Overlap, checker.Linearizability, checker.Linearizability},
+	{anomaly.StaleWrite, measure.StaleWrite, checker.Resource},
+	{anomaly.Stuck, measure.Stuck, checker.Liveness},
+	{anomaly.Refused, measure.TokenRefused, checker.TokenOrder},
+}
+
+// PropertyOf is the first property that a kind of anomaly violates; "" for no such kind.
+func PropertyOf(kind anomaly.Kind) checker.Property {
+	for _, r := range results {
+		if r.kind == kind {
+			return r.property
+		}
+	}
+	return ""
+}
+
+// KindOf is the kind of anomaly that violates a property; "" unless that is one of the five.
+func KindOf(p checker.Property) anomaly.Kind {
+	for _, r := range results {
+		if r.property == p {
+			return r.kind
+		}
+	}
+	return ""
+}
+
+// ExplainedAs is the property under which a violation gets the name of its defect.
+func ExplainedAs(p checker.Property) checker.Property {
+	for _, r := range results {
+		if r.property == p {
+			return r.explainedAs
+		}
+	}
+	return p
+}
+
+// Of returns the five verdicts on a measurement. Of several overlaps it has the one of Porcupine.Overlap.
+func Of(tl *checker.Timeline) []checker.Verdict {
+	found := OfMeasurement(tl.History)
+	report := found.Report
+	on := func(kind anomaly.Kind, holds, untested string) checker.Verdict {
+		p, a := PropertyOf(kind), report.Find(kind)
+		if kind == anomaly.Overlap {
+			a = found.Overlap()
+		}
+		if a != nil {
+			return violated(p, Violation(tl, *a))
 		} else if !report.Exercised(kind) {
 			return checker.Verdict{Property: p, Result: checker.Unknown, Why: untested}
 		}
 		return checker.Verdict{Property: p, Result: checker.Holds, Why: holds}
 	}
 	const oneWriter = "fewer than two holds wrote to the resource"
-	exclusion := on(checker.MutualExclusion, anomaly.Overlap, "no two clients relied on the lock at once",
+	exclusion := on(anomaly.Overlap, "no two clients relied on the lock at once",
 		"no two clients held the lock or competed for it, so the property was not exercised")
 	exclusion.By, exclusion.Longest = []string{checker.ByPorcupine}, report.LongestOverlap
 	return []checker.Verdict{
 		exclusion,
-		linearizability(&h.Header, &report, exclusion),
-		on(measure.StaleWrite, anomaly.StaleWrite, "the resource accepted no write after one of a later hold", oneWriter),
-		on(measure.Stuck, anomaly.Stuck, "no client waited in vain after the faults",
+		linearizability(tl, found.Linearizability, exclusion),
+		on(anomaly.StaleWrite, "the resource accepted no write after one of a later hold", oneWriter),
+		on(anomaly.Stuck, "no client waited in vain after the faults",
 			"the run ended before a waiting client could be called stuck"),
-		on(measure.TokenRefused, anomaly.Refused, "the resource refused no rightful holder", oneWriter),
+		on(anomaly.Refused, "the resource refused no rightful holder", oneWriter),
 	}
 }
 
-func linearizability(h *history.Header, report *anomaly.Report, exclusion checker.Verdict) checker.Verdict {
+func linearizability(tl *checker.Timeline, found anomaly.Linearizability, exclusion checker.Verdict) checker.Verdict {
 	v := checker.Verdict{Property: checker.Linearizability, Result: exclusion.Result, Why: exclusion.Why, By: exclusion.By}
 	if exclusion.Result != checker.Violated {
 		return v
 	}
-	switch found := report.Linearizability(); {
+	switch {
 	case found.Violation != nil:
-		illegal := violated(v.Property, illegalGrant(h, *found.Violation))
+		illegal := violated(v.Property, illegalGrant(tl, *found.Violation))
 		illegal.By = v.By
 		return illegal
 	case found.Checked:

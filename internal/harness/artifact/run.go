@@ -49,11 +49,17 @@ func Of(setup runner.Setup, outcome *runner.Outcome, choice runner.Choice) repor
 	if lines := outputLines(outcome.Output); len(lines) > 0 {
 		run.Output = strings.Join(lines, "\n") + "\n"
 	}
-	if !replay.Holds {
-		story := Story(outcome, choice)
-		run.Story, run.Defect = &story, defectName(outcome, choice)
-		run.Fix = Fix(outcome, choice, run.Defect)
+	if replay.Holds {
+		return run
 	}
+	measured := Measure(outcome, choice)
+	run.Story = new(storyOf(outcome, choice, measured))
+	if measured != nil {
+		measured.describe(&run)
+		return run
+	}
+	run.Defect = defectName(outcome, choice)
+	run.Fix = Fix(outcome, choice, run.Defect)
 	return run
 }
 

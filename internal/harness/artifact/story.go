@@ -17,6 +17,13 @@ const shownOutput = 20
 
 // Story is the counterexample of a violation, with what the lock printed up to its end.
 func Story(outcome *runner.Outcome, choice runner.Choice) story.Story {
+	return storyOf(outcome, choice, Measure(outcome, choice))
+}
+
+func storyOf(outcome *runner.Outcome, choice runner.Choice, measured *Measured) story.Story {
+	if measured != nil {
+		choice = measured.choice
+	}
 	s := story.Explain(outcome.Timeline, choice.Property, choice.Violation, choice.Finding, outcome.Evidence)
 	if log := outcome.Evidence; log != nil && log.GrantedTimeout > 0 {
 		s.Sections = append(s.Sections, story.Section{Title: "session timeout", Lines: []string{fmt.Sprintf(
@@ -33,6 +40,9 @@ func Story(outcome *runner.Outcome, choice runner.Choice) story.Story {
 	}
 	if len(lines) > 0 {
 		s.Sections = append(s.Sections, story.Section{Title: title, Lines: lines})
+	}
+	if measured != nil {
+		measured.complete(&s)
 	}
 	return s
 }

@@ -28,7 +28,7 @@ func TestCauseAgreesWithTheSecondVerdict(t *testing.T) {
 		}
 		whole := outcome.Timeline.Unexcused()
 		data := cause.Join(whole, whole.Header.Lock, outcome.Evidence)
-		flaw := data.Explain(verdict.Violation(&whole.Header, *overlap)).Flaw
+		flaw := data.Explain(verdict.Violation(whole, *overlap)).Flaw
 		if flaw == cause.ServerClockSteps {
 			blamed++
 		}

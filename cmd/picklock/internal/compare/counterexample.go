@@ -6,6 +6,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/anomaly"
+	"github.com/picklock-dev/picklock/checker/anomaly/verdict"
 	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
 	"github.com/picklock-dev/picklock/checker/facts/impact"
@@ -18,7 +19,6 @@ import (
 	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/table"
-	"github.com/picklock-dev/picklock/sim"
 )
 
 // counterexample is a bad run that has been explained. Only some are saved.
@@ -54,75 +54,86 @@ const (
 type reproduction struct {
 	counterexample
 
-	witness     table.Witness
-	setup       runner.Setup
-	traced      *artifact.Unexcused
-	explanation artifact.Explanation
+	witness table.Witness
+	found   artifact.Finding
+	// measured is nil for a run that failed because a command is not simulated.
+	measured *artifact.Measured
 }
 
 func (t *comparison) tracedSetup(c *table.Cell, w table.Witness) runner.Setup {
 	s := *w.Scenario
 	s.Name, s.About = c.Fault, fmt.Sprintf("The case %s.", w.FullName())
+	s.Unexcused = true // its verdicts are then the results that the cell has counted
 	s.AsFile()
 	setup := t.Setup(c.Lock, &s, w.Seed)
-	setup.Trace = sim.Full
 	if !w.Overslept { // or a waiter might do so after the workload, and the counterexample would say that it was late
 		setup.Oversleep = runner.Oversleep{}
 	}
 	return setup
 }
 
-func explainResult(traced *artifact.Unexcused, r table.Result) (x artifact.Explanation, found bool) {
-	if r == table.Failed {
-		return traced.ExplainFailure()
+// chooser finds the violation of a witness in a repeated run.
+func chooser(r table.Result, w table.Witness) func(*runner.Outcome) (runner.Choice, bool) {
+	return func(outcome *runner.Outcome) (runner.Choice, bool) {
+		if r == table.Failed {
+			choice, aborted := outcome.Find(runner.Wanted{Property: checker.LockCode})
+			choice.Property = checker.LockCode
+			return choice, aborted || outcome.Timeline.Unsupported() != ""
+		}
+		_, isIllegal := outcome.Find(runner.Wanted{Property: checker.Linearizability})
+		choice, shows := outcome.Find(runner.Wanted{Property: verdict.PropertyOf(r.Kind)})
+		return choice, shows && (isIllegal || r != table.Overlap || !w.NotLinearizable)
 	}
-	return traced.ExplainAnomaly(r.Kind)
 }
 
-// reproductionOf returns nil if the run does not have the result of its witness.
-func reproductionOf(setup runner.Setup, traced *artifact.Unexcused, r table.Result, w table.Witness) *reproduction {
-	x, found := explainResult(traced, r)
-	if !found || r == table.Overlap && w.NotLinearizable && traced.Violation == nil {
-		return nil
-	}
+func reproductionOf(found artifact.Finding, r table.Result, w table.Witness) *reproduction {
+	found.Setup.Transport = runner.Transport(found.Outcome.Timeline.Header.Transport) // the table overrides the setup's
 	// A caller that gives up is part of the workload.
 	isFault := func(i impact.Impact) bool { return i.Effect != impact.Cancels }
-	resent, _ := traced.Data.Resent(x.Cause)
-	c := counterexample{
-		result: r, flaw: flawKey{Flaw: x.Cause.Flaw}, overlap: x.Overlap, name: w.FullName(), seed: w.Seed,
-		faultless: !impact.In(traced.Outcome.Timeline.History).Has(isFault), resent: resent != nil,
+	p := &reproduction{witness: w, found: found}
+	p.counterexample = counterexample{
+		result: r, name: w.FullName(), seed: w.Seed, faultless: !impact.In(found.Outcome.Timeline.History).Has(isFault),
 		late: w.Overslept && !w.Punctual, workload: w.Workload,
 	}
-	if flaw := x.Cause.Flaw; flaw != nil && flaw.Culprit == cause.LineOfLock {
-		c.line = story.Source(x.Cause.Source).String()
+	if found.Choice.Violation.Kind == "" {
+		return p
 	}
-	if r == table.Failed && x.Cause.Flaw != nil {
-		c.flaw.function = ledger.FunctionName(x.Cause.Source)
+	m := artifact.Measure(found.Outcome, found.Choice)
+	resent, _ := m.Resent()
+	p.measured, p.flaw, p.resent = m, flawKey{Flaw: m.Cause.Flaw}, resent != nil
+	if m.Overlap() != nil {
+		p.overlap = m.On(*m.Overlap())
 	}
-	if stale := traced.Report.Find(anomaly.StaleWrite); stale != nil && r == table.Overlap {
-		behind := traced.Report.OverlapBehind(*stale)
-		c.withStaleWrite = behind != nil && behind.From == x.Anomaly.From
+	if flaw := m.Cause.Flaw; flaw != nil && flaw.Culprit == cause.LineOfLock {
+		p.line = story.Source(m.Cause.Source).String()
 	}
-	return &reproduction{counterexample: c, witness: w, setup: setup, traced: traced, explanation: x}
+	if r == table.Failed && m.Cause.Flaw != nil {
+		p.flaw.function = ledger.FunctionName(m.Cause.Source)
+	}
+	if stale := m.Report.Find(anomaly.StaleWrite); stale != nil && r == table.Overlap {
+		behind := m.Report.OverlapBehind(*stale)
+		p.withStaleWrite = behind != nil && behind.From == m.Overlap().From
+	}
+	return p
 }
 
 // save writes its files.
 func (p *reproduction) save(c *table.Cell, in *outdir.Stage) (saved counterexample, err error) {
-	x := p.explanation
-	run := p.traced.Run(p.setup, x, p.timingNotes()...)
+	run := p.found.Run()
 	saved = p.counterexample
 	saved.summary = firstLine(p.witness.Failure)
-	if x.HasStory() {
+	if run.Story != nil {
 		saved.summary = run.Story.Headline
+		run.Story.Sections = append(run.Story.Sections, p.timingNotes()...)
 	}
-	if p.result == table.Overlap && x.Cause.Flaw == cause.GetSetRace {
+	if p.result == table.Overlap && p.flaw.Flaw == cause.GetSetRace {
 		saved.race, err = sequenceDiagram(&run)
 		if err != nil {
 			return saved, cli.Internal(err)
 		}
 	}
 	if p.result == table.Overlap {
-		saved.verdicts = p.traced.Sentences()
+		saved.verdicts = p.measured.Sentences()
 	}
 	saved.place = filepath.Join(runsFolder, c.Fault, cli.FileName(c.Lock.String()), p.result.Key)
 	saved.staged, err = in.Draft()

@@ -36,7 +36,7 @@ type explainer struct {
 	found   *findings
 	staging *outdir.Stage
 	// traced has the runs that have been made, since one often has several results.
-	traced map[*trial.Result]*artifact.Unexcused
+	traced map[*trial.Result]artifact.Finding
 }
 
 // explainCell needs the cells of a row in their order. It can be called again once a cell has got further runs.
@@ -48,7 +48,7 @@ func (t *comparison) explainCell(cmd *cobra.Command, r table.Row, c *table.Cell,
 	defer runtime.GOMAXPROCS(processors)
 	e := &explainer{
 		cmd: cmd, table: t, row: r, cell: c, found: t.findingsOf(c), staging: in,
-		traced: map[*trial.Result]*artifact.Unexcused{},
+		traced: map[*trial.Result]artifact.Finding{},
 	}
 	for _, bad := range table.BadResults {
 		if err := e.despitePanic(bad, func() error { return e.saveSimplest(bad) }); err != nil {
@@ -80,7 +80,7 @@ func (e *explainer) saveSimplest(r table.Result) error {
 	if c.Bad[r] == 0 || wasSaved && former.name == c.Witnesses[r][0].FullName() && former.seed == c.Witnesses[r][0].Seed {
 		return nil
 	}
-	p, err := e.reproduceAny(r)
+	p, err := e.reproduceAny(r, c.Witnesses[r])
 	if err != nil {
 		e.found.explained[table.SymptomOf(r, c.Witnesses[r][0].Result)] = true
 		return e.noteMissing(r, c.Witnesses[r][0], err)
@@ -102,10 +102,10 @@ func (e *explainer) noteMissing(r table.Result, w table.Witness, why error) erro
 	return e.cmd.Context().Err()
 }
 
-func (e *explainer) reproduceAny(r table.Result) (p *reproduction, err error) {
-	witnesses := e.cell.Witnesses[r]
-	for i := range mostReruns {
-		p, err = e.reproduce(r, witnesses[i%len(witnesses)])
+// reproduceAny takes the first of some witnesses whose run repeats.
+func (e *explainer) reproduceAny(r table.Result, witnesses []table.Witness) (p *reproduction, err error) {
+	for _, w := range witnesses {
+		p, err = e.reproduce(r, w, mostReruns/len(witnesses))
 		if !errors.Is(err, errNotRepeated) && !errors.Is(err, errNoHistory) {
 			break
 		}
@@ -113,36 +113,35 @@ func (e *explainer) reproduceAny(r table.Result) (p *reproduction, err error) {
 	return p, err
 }
 
-func (e *explainer) reproduce(r table.Result, w table.Witness) (*reproduction, error) {
+func (e *explainer) reproduce(r table.Result, w table.Witness, attempts int) (*reproduction, error) {
 	if w.Events == 0 { // it has ended its worker, and might end this process too
 		return nil, errNoHistory
 	}
-	setup := e.table.tracedSetup(e.cell, w)
-	if e.traced[w.Result] == nil {
-		outcome, err := e.run(setup)
-		if err != nil {
-			return nil, err
-		}
-		e.traced[w.Result] = artifact.NewUnexcused(outcome, trial.Check(&setup, outcome))
+	found, shows := e.traced[w.Result]
+	if shows {
+		found.Choice, shows = chooser(r, w)(found.Outcome)
 	}
-	p := reproductionOf(setup, e.traced[w.Result], r, w)
-	if p == nil {
-		delete(e.traced, w.Result)
-		return nil, errNotRepeated
+	if shows {
+		return reproductionOf(found, r, w), nil
 	}
-	return p, nil
-}
-
-func (e *explainer) run(setup runner.Setup) (*runner.Outcome, error) {
-	return cli.UntilInterrupted(e.cmd.Context(), func() (*runner.Outcome, error) {
-		return runner.Finish(new(testing.T), setup)
+	found, err := cli.UntilInterrupted(e.cmd.Context(), func() (artifact.Finding, error) {
+		f := artifact.Finding{Setup: e.table.tracedSetup(e.cell, w)}
+		err := f.Repeat(attempts, chooser(r, w))
+		return f, err
 	})
+	if errors.Is(err, artifact.ErrNotReproduced) {
+		return nil, errNotRepeated
+	} else if err != nil {
+		return nil, err
+	}
+	e.traced[w.Result] = found
+	return reproductionOf(found, r, w), nil
 }
 
 func (e *explainer) explainSymptom(s table.Symptom) error {
 	c, w := e.cell, e.cell.Samples[s]
 	e.found.explained[s] = true
-	p, err := e.reproduce(s.Result, w)
+	p, err := e.reproduce(s.Result, w, 1)
 	delete(e.traced, w.Result)
 	if err != nil {
 		return e.noteMissing(s.Result, w, err)
@@ -178,7 +177,7 @@ func (e *explainer) repeatOnTime(late *reproduction) *reproduction {
 		late.late = !isAlike || !slices.Contains(table.BadResultsOf(w.Result), r)
 		return late
 	}
-	punctual, err := e.reproduce(r, w)
+	punctual, err := e.reproduce(r, w, 1)
 	if err != nil || punctual.flaw != late.flaw {
 		return late
 	}

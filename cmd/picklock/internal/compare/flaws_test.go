@@ -117,13 +117,13 @@ func reproduced(t *testing.T, lock, name string, r table.Result) *reproduction {
 	if err != nil {
 		t.Fatal(err)
 	}
-	e := &explainer{cmd: quietCommand(t.Context()), table: made, cell: c, traced: map[*trial.Result]*artifact.Unexcused{}}
-	p, err := e.reproduce(r, table.Witness{Case: all[0], Result: &trial.Result{Events: 1, Overslept: true}, Seed: 1})
+	e := &explainer{cmd: quietCommand(t.Context()), table: made, cell: c, traced: map[*trial.Result]artifact.Finding{}}
+	p, err := e.reproduce(r, table.Witness{Case: all[0], Result: &trial.Result{Events: 1, Overslept: true}, Seed: 1}, 1)
 	if err != nil {
 		t.Fatalf("%s in %s: %v", lock, name, err)
 	}
-	why, data := p.explanation.Cause, p.traced.Data
-	if err := verify.Cause(p.traced.Outcome.Timeline.Unexcused(), data.Log, why.FlawClauses); err != nil {
+	why, data := p.measured.Cause, p.measured.Data
+	if err := verify.Cause(p.found.Outcome.Timeline, data.Log, why.FlawClauses); err != nil {
 		t.Errorf("%s in %s: %v", lock, name, err)
 	}
 	return p
@@ -161,13 +161,13 @@ func TestFlawOfAnOverlap(t *testing.T) {
 	} {
 		p := reproduced(t, test.lock, test.name, table.Overlap)
 		if p.flaw.Flaw != test.want {
-			t.Errorf("%s in %s: %q, want %q", test.lock, test.name, p.explanation.Cause.Headline(), test.want.Headline)
+			t.Errorf("%s in %s: %q, want %q", test.lock, test.name, p.measured.Cause.Headline(), test.want.Headline)
 		}
-		shown, overlap := p.traced.Story(p.explanation).Violation, p.traced.Overlap()
+		shown, overlap := p.found.Run().Story.Violation, p.measured.Overlap()
 		if shown.From != overlap.From || shown.To != overlap.To || len(overlap.Events) != 2 {
 			t.Errorf("%s in %s: the story has %+v, and the verdict %+v", test.lock, test.name, shown, overlap)
 		}
-		for _, e := range p.traced.Data.Explain(shown).Entries() {
+		for _, e := range p.measured.Data.Explain(shown).Entries() {
 			if e.Sent > overlap.From {
 				t.Errorf("%s in %s: the cause cites %v after the overlap", test.lock, test.name, e.Args)
 			}
@@ -189,7 +189,7 @@ func TestFlawOfAStuckLock(t *testing.T) {
 		{"zk/go-zookeeper", "session-expiry/early/first/work", cause.WedgedHandle},
 	} {
 		if p := reproduced(t, test.lock, test.name, table.Stuck); p.flaw.Flaw != test.want {
-			t.Errorf("%s in %s: %q, want %q", test.lock, test.name, p.explanation.Cause.Headline(), test.want.Headline)
+			t.Errorf("%s in %s: %q, want %q", test.lock, test.name, p.measured.Cause.Headline(), test.want.Headline)
 		}
 	}
 }
@@ -205,7 +205,7 @@ func TestResentCommand(t *testing.T) {
 func TestNoGrantIsBlamedOnTheDirectory(t *testing.T) {
 	p := reproduced(t, "zk/fair", "server-outage/frozen/first/acquire-1", table.Overlap)
 	if p.flaw.Flaw != cause.ErrorEnters || p.line != "" {
-		t.Errorf("%q at %s", p.explanation.Cause.Headline(), p.line)
+		t.Errorf("%q at %s", p.measured.Cause.Headline(), p.line)
 	}
 }
 
