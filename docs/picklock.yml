@@ -1,5 +1,5 @@
-# Copy this file to .github/workflows/ in your repository. It expects the test's module in locktest/, and a committed
-# copy of picklock, as the lock tutorial sets them up.
+# Copy this file to .github/workflows/ in your repository. It expects the test's module in locktest/, whose go.mod names
+# your clone of picklock by its git URL, as in the lock tutorial.
 # Every change runs the default seeds. Every night runs fresh seeds for about half an hour.
 name: picklock
 
@@ -12,6 +12,11 @@ on:
 
 permissions:
   contents: read
+
+env:
+  # For a private clone, set this repository variable to its host and owner, such as github.com/team, and the secret
+  # PICKLOCK_GIT_TOKEN to a token that can read it.
+  GOPRIVATE: ${{ vars.GOPRIVATE }}
 
 jobs:
   gate:
@@ -27,9 +32,18 @@ jobs:
         with:
           go-version-file: locktest/go.mod
           cache-dependency-path: locktest/go.sum
+      - name: Download picklock
+        if: env.GOPRIVATE != ''
+        timeout-minutes: 5
+        env: # only this step has the token
+          GIT_CONFIG_COUNT: 1
+          GIT_CONFIG_KEY_0: url.https://oauth2:${{ secrets.PICKLOCK_GIT_TOKEN }}@${{ vars.GOPRIVATE }}/.insteadOf
+          GIT_CONFIG_VALUE_0: https://${{ vars.GOPRIVATE }}/
+        run: go mod download
       - name: Tests
         timeout-minutes: 20
         env:
+          PICKLOCK_RESULT_FORMAT: github
           # Optional: a repository variable such as 2m. Each test then runs further seeds until that time has passed.
           PICKLOCK_BUDGET: ${{ vars.PICKLOCK_BUDGET }}
         run: go test ./... -count=1 -timeout 18m

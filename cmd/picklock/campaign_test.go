@@ -32,6 +32,10 @@ func TestCampaignPage(t *testing.T) {
 	dir := t.TempDir()
 	commands := 0
 	for _, block := range blocks.FindAllStringSubmatch(string(text), -1) {
+		if block[1] == "yaml" {
+			checkIsInWorkflow(t, block[2])
+			continue
+		}
 		for line := range strings.Lines(block[2]) {
 			command, comment, _ := strings.Cut(strings.TrimSpace(line), "#")
 			words := strings.Fields(command)
@@ -59,6 +63,16 @@ func TestCampaignPage(t *testing.T) {
 	for _, name := range []string{"junit.xml", "result.json", "picklock.sarif", "known.yaml"} {
 		if info, err := os.Stat(filepath.Join(dir, name)); err != nil || info.Size() == 0 {
 			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func checkIsInWorkflow(t *testing.T, excerpt string) {
+	t.Helper()
+	workflow := read(t, filepath.Join(docs, "picklock.yml"))
+	for line := range strings.Lines(excerpt) {
+		if !strings.Contains(workflow, line) {
+			t.Errorf("the page shows a line that the workflow does not have: %s", line)
 		}
 	}
 }

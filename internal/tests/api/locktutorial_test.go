@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -25,13 +26,9 @@ func TestLockTutorial(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	here, err := filepath.Abs("../../..")
-	if err != nil {
-		t.Fatal(err)
-	}
+	hostClone(t)
 	dir, failed := t.TempDir(), 0
 	cwd := dir
-	t.Setenv("PICKLOCK", here)
 	for _, found := range block.FindAllStringSubmatch(string(text), -1) {
 		file, language, content := found[1], found[2], found[3]
 		switch language {
@@ -46,11 +43,7 @@ func TestLockTutorial(t *testing.T) {
 		case "sh":
 			for line := range strings.Lines(strings.ReplaceAll(content, "\\\n", "")) {
 				command, comment, _ := strings.Cut(strings.TrimSpace(line), "  # ")
-				if strings.Contains(command, " archive ") {
-					checkCopy(t, command)
-					continue // the copy lacks uncommitted changes, and would be compiled again
-				}
-				out, err := run(t, cwd, "", "sh", "-c", strings.ReplaceAll(command, "../third_party/picklock", `"$PICKLOCK"`))
+				out, err := run(t, cwd, "", "sh", "-c", command)
 				if _, below, changes := strings.Cut(command, "&& cd "); changes {
 					cwd = filepath.Join(cwd, below)
 				}
@@ -79,15 +72,38 @@ func TestLockTutorial(t *testing.T) {
 	}
 }
 
-// checkCopy makes the page's copy of picklock, which must have every package and embedded file that a test imports.
-func checkCopy(t *testing.T, command string) {
-	if _, err := os.Stat("../../../.git"); err != nil {
-		t.Logf("the copy is not checked, since it needs a clone: %v", err)
-		return
+// gitConfig leads the page's host to a directory, and keeps git off the network.
+const gitConfig = `[url %q]
+insteadOf = https://git.example.com/team/
+[protocol]
+allow = never
+[protocol "file"]
+allow = always
+[user]
+name = test
+email = test@example.com
+`
+
+// hostClone makes the page's git URL lead to a bare repository with the work tree, uncommitted changes included. Equal
+// sources give an equal commit, so Go's caches do not grow with each run.
+func hostClone(t *testing.T) {
+	host := t.TempDir()
+	config := filepath.Join(host, "config")
+	settings := fmt.Sprintf(gitConfig, "file://"+filepath.ToSlash(host)+"/")
+	if err := os.WriteFile(config, []byte(settings), 0o600); err != nil {
+		t.Fatal(err)
 	}
-	out, err := run(t, t.TempDir(), "", "sh", "-c", command+" && go -C third_party/picklock list -deps . >/dev/null")
+	t.Setenv("GIT_CONFIG_GLOBAL", config)
+	t.Setenv("GOPRIVATE", "git.example.com/team")
+	t.Setenv("GIT_AUTHOR_DATE", "2026-01-01T00:00:00Z")
+	t.Setenv("GIT_COMMITTER_DATE", "2026-01-01T00:00:00Z")
+	const publish = `git init --quiet --bare --initial-branch=main "$1"
+export GIT_DIR="$1" GIT_WORK_TREE=.
+git add --all
+git commit --quiet --message=picklock`
+	out, err := run(t, "../../..", "", "sh", "-ec", publish, "sh", filepath.Join(host, "picklock.git"))
 	if err != nil {
-		t.Errorf("the copy is incomplete: %v\n%s", err, out)
+		t.Fatalf("making the clone: %v\n%s", err, out)
 	}
 }
 

@@ -186,7 +186,7 @@ func moduleSetup() (commands []string) {
 		commands = append(commands, "go mod init example.com/lock")
 	}
 	if !slices.Contains(strings.Fields(string(text)), module) { // there is no tagged release to download
-		commands = append(commands, "go mod edit -require "+module+"@v0.0.0 -replace "+module+"=/path/to/picklock")
+		commands = append(commands, "go mod edit -replace "+module+"=CLONE  # its path, or HOST/TEAM/picklock.git@main")
 	}
 	return commands
 }
