@@ -152,7 +152,7 @@ func TestSearchNamesWhatOnlyRealServersShowed(t *testing.T) {
 func TestPublishAndCheck(t *testing.T) {
 	const before, after = "text\n\n<!-- generated from examples/libraries/cells.jsonl -->\n", "\nmore\n\ntext\n"
 	checkout := catalog.Checkout(t.TempDir())
-	for _, page := range []string{checkout.Path("README.md"), checkout.Path("docs/guides/libraries.md"), checkout.Cells()} {
+	for _, page := range []string{checkout.Path("docs/guides/libraries.md"), checkout.Cells()} {
 		must(t, os.MkdirAll(filepath.Dir(page), 0o755))
 		must(t, os.WriteFile(page, []byte(before+"| old |\n"+after), 0o600))
 	}
@@ -160,10 +160,9 @@ func TestPublishAndCheck(t *testing.T) {
 	must(t, manual.Publish(checkout, table))
 	stored, err := cells.Read(checkout.Cells())
 	must(t, err)
-	page, err := os.ReadFile(checkout.Path("README.md"))
+	page, err := os.ReadFile(checkout.Path("docs/guides/libraries.md"))
 	must(t, err)
-	plain := strings.Replace(manual.Markdown(table), "two holders briefly", "two holders", 1)
-	if !reflect.DeepEqual(stored, table) || string(page) != before+plain+after {
+	if !reflect.DeepEqual(stored, table) || string(page) != before+manual.Markdown(table)+after {
 		t.Errorf("stored %+v, with the page\n%s", stored, page)
 	}
 	must(t, manual.Check(checkout, table))

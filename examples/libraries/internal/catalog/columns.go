@@ -3,7 +3,6 @@ package catalog
 // Column is a built-in column of "picklock compare".
 type Column struct {
 	Name, Includes string
-	InReadme       bool
 	ZooKeeperOnly  bool
 }
 
@@ -13,17 +12,17 @@ var Columns = []Column{
 	{Name: "long-work", Includes: "work beyond the lease"},
 	{Name: "timeout", Includes: "a caller times out or is interrupted"},
 	{Name: "crash", Includes: "a client dies or restarts"},
-	{Name: "pause", Includes: "a client freezes", InReadme: true},
-	{Name: "slow-request", Includes: "a late request or reply", InReadme: true},
+	{Name: "pause", Includes: "a client freezes"},
+	{Name: "slow-request", Includes: "a late request or reply"},
 	{Name: "lost-request", Includes: "a reset or silent connection"},
-	{Name: "lost-reply", Includes: "a reset or silent connection", InReadme: true},
-	{Name: "partition", Includes: "a client is cut off, also one way", InReadme: true},
+	{Name: "lost-reply", Includes: "a reset or silent connection"},
+	{Name: "partition", Includes: "a client is cut off, also one way"},
 	{Name: "client-skew", Includes: "a clock steps or drifts"},
 	{Name: "server-clock", Includes: "a clock steps or drifts"},
 	{Name: "expiry-race", Includes: "a rush for an expired lock"},
 	{Name: "server-outage", Includes: "a frozen process or host, a restart, a dead minority"},
-	{Name: "failover", Includes: "on Redis also with lag or two primaries", InReadme: true},
-	{Name: "data-loss", Includes: "an empty restart, also after a loss of power", InReadme: true},
+	{Name: "failover", Includes: "on Redis also with lag or two primaries"},
+	{Name: "data-loss", Includes: "an empty restart, also after a loss of power"},
 	{Name: "session-expiry", Includes: "the server ends a session early", ZooKeeperOnly: true},
 	{Name: "isolated-server", Includes: "the client's server has no quorum", ZooKeeperOnly: true},
 }

@@ -1,10 +1,9 @@
-// Package manual generates the tables of libraries in the README and in docs/guides/libraries.md.
+// Package manual generates the table of libraries in docs/guides/libraries.md.
 package manual
 
 import (
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 
 	"github.com/picklock-dev/picklock/examples/libraries/internal/catalog"
@@ -14,35 +13,13 @@ import (
 // marker precedes a table, which ends at an empty line.
 const marker = "<!-- generated from examples/libraries/cells.jsonl -->"
 
-// page is a file of the manual with its part of the table.
-type page struct {
-	path  string
-	table cells.Table
-	words func(*cells.Cell) string
-}
+const guide = "docs/guides/libraries.md"
 
-func pagesOf(checkout catalog.Checkout, table cells.Table) []page {
-	return []page{
-		{checkout.Path("docs/guides/libraries.md"), table, markedWords},
-		{checkout.Path("README.md"), arrange(table, inReadme), plainWords},
-	}
-}
-
-// inReadme takes a library's last row on one server, which switches the most on.
-func inReadme(row catalog.Row, column catalog.Column) bool {
-	for _, other := range slices.Backward(catalog.Rows) {
-		if other.Title == row.Title && other.Servers <= 1 {
-			return other == row && column.InReadme
-		}
-	}
-	return false
-}
-
-// arrange returns some cells in the order of the catalog, without those that it no longer has.
-func arrange(table cells.Table, keep func(catalog.Row, catalog.Column) bool) (kept cells.Table) {
+// arrange returns the cells in the order of the catalog, without those that it no longer has.
+func arrange(table cells.Table) (kept cells.Table) {
 	for _, row := range catalog.Rows {
 		for _, column := range catalog.Columns {
-			if c := table.Find(row.Name(), column.Name); c != nil && keep(row, column) {
+			if c := table.Find(row.Name(), column.Name); c != nil {
 				kept = append(kept, c)
 			}
 		}
@@ -50,41 +27,31 @@ func arrange(table cells.Table, keep func(catalog.Row, catalog.Column) bool) (ke
 	return kept
 }
 
-// Publish writes the data file and both pages.
+// Publish writes the data file and the page.
 func Publish(checkout catalog.Checkout, table cells.Table) error {
-	table = arrange(table, func(catalog.Row, catalog.Column) bool { return true })
+	table = arrange(table)
 	err := table.Write(checkout.Cells())
 	if err != nil {
 		return err
 	}
-	for _, p := range pagesOf(checkout, table) {
-		_, generated, err := p.generate()
-		if err == nil {
-			err = os.WriteFile(p.path, []byte(generated), 0o644)
-		}
-		if err != nil {
-			return err
-		}
+	_, generated, err := generate(checkout.Path(guide), table)
+	if err != nil {
+		return err
 	}
-	return nil
+	return os.WriteFile(checkout.Path(guide), []byte(generated), 0o644)
 }
 
-// Check fails if a page does not show the table.
+// Check fails if the page does not show the table.
 func Check(checkout catalog.Checkout, table cells.Table) error {
-	for _, p := range pagesOf(checkout, table) {
-		current, generated, err := p.generate()
-		if err != nil {
-			return err
-		}
-		if current != generated {
-			return fmt.Errorf("%s differs from cells.jsonl; run go -C examples test ./libraries/table -args -rewrite", p.path)
-		}
+	current, generated, err := generate(checkout.Path(guide), table)
+	if err == nil && current != generated {
+		return fmt.Errorf("%s differs from cells.jsonl; run go -C examples test ./libraries/table -args -rewrite", guide)
 	}
-	return nil
+	return err
 }
 
-func (p page) generate() (current, generated string, err error) {
-	text, err := os.ReadFile(p.path)
+func generate(path string, table cells.Table) (current, generated string, err error) {
+	text, err := os.ReadFile(path)
 	if err != nil {
 		return "", "", err
 	}
@@ -92,7 +59,7 @@ func (p page) generate() (current, generated string, err error) {
 	before, rest, _ := strings.Cut(current, marker)
 	_, after, found := strings.Cut(rest, "\n\n")
 	if !found {
-		return "", "", fmt.Errorf("%s: want the line %s, a table and an empty line", p.path, marker)
+		return "", "", fmt.Errorf("%s: want the line %s, a table and an empty line", path, marker)
 	}
-	return current, before + marker + "\n" + markdown(p.table, p.words) + "\n" + after, nil
+	return current, before + marker + "\n" + Markdown(table) + "\n" + after, nil
 }

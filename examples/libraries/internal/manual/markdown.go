@@ -11,9 +11,7 @@ import (
 )
 
 // Markdown shows the rows and the columns in which the table has a cell.
-func Markdown(table cells.Table) string { return markdown(table, markedWords) }
-
-func markdown(table cells.Table, words func(*cells.Cell) string) string {
+func Markdown(table cells.Table) string {
 	columns := columnsOf(table)
 	headers, includes := []string{"Library", "Lease"}, []string{"", ""}
 	for _, c := range columns {
@@ -30,7 +28,7 @@ func markdown(table cells.Table, words func(*cells.Cell) string) string {
 			line[1] = "none"
 		}
 		for _, c := range columns {
-			line = append(line, words(own.Find(row.Name(), c.Name)))
+			line = append(line, markedWords(own.Find(row.Name(), c.Name)))
 		}
 		lines = append(lines, line)
 	}
@@ -59,19 +57,6 @@ var names = map[cells.Result]string{
 }
 
 func nameOf(r cells.Result) string { return cmp.Or(names[r], string(r)) }
-
-// plainWords needs no legend. It has the worst result of a cell, and says if the lock can also be stuck.
-func plainWords(c *cells.Cell) string {
-	if c == nil {
-		return "-"
-	}
-	results := c.Results()
-	worst := nameOf(results[0])
-	if slices.Contains(results[1:], cells.Stuck) {
-		return worst + ", " + string(cells.Stuck)
-	}
-	return worst
-}
 
 func markedWords(c *cells.Cell) string {
 	if c == nil {
