@@ -106,6 +106,7 @@ func (r *runCommand) run(cmd *cobra.Command, args []string) error {
 	bar := save.NewProgress(cmd.ErrOrStderr(), "running").Within(r.flags.Left()).Promptly(r.in.Pkg != nil)
 	defer bar.End()
 	c.MostFailures, c.Enough, c.NameDefects, c.Progress = r.mostFailures, enough, true, r.followRows(bar)
+	c.TakeTurns = r.in.Pkg != nil && r.mostFailures == 0 // that limit counts the rows in their order
 
 	o := r.options(cmd, c, bar)
 	o.Besides, o.RegressionCases, o.Program = r.in.FailedTests(), cases, cmd.Flag("in").Value.String()

@@ -48,7 +48,8 @@ type Campaign struct {
 	// Enough ends the campaign early: once it is closed no further block is begun. Where there is one the rows take turns,
 	// so that each has its share, and otherwise one row is run after the other.
 	Enough <-chan struct{}
-	// TakeTurns has the rows take turns without Enough too, so that an interrupted campaign has seeds of each.
+	// TakeTurns has the rows take turns without Enough too, so that a defect shows early. The first seed of each written
+	// scenario then runs before any steps are listed.
 	TakeTurns bool
 	// MostFailures ends the campaign once so many rows have not come out as expected; 0 = it goes on whatever happens.
 	// The rows behind the last of them, in the order of the table, are left out.
@@ -92,7 +93,7 @@ type Progress struct {
 	Untestable *Untestable
 	// Slow is a seed that has just turned out to run for long; nil = none has.
 	Slow *SlowSeed
-	// Preparing is set, and nothing else, until the first seed can run.
+	// Preparing is set, and nothing else, while the steps of a program are listed.
 	Preparing *Preparation
 }
 
@@ -167,18 +168,30 @@ type Catch struct {
 // Run runs the campaign. The rows come in the order of scenarios and implementations. When ctx ends the rows tell how
 // far they came. An error says that the campaign could not be run at all, or that its journal cannot be written.
 func (c *Campaign) Run(ctx context.Context) ([]*Row, error) {
-	r, err := c.begin(ctx)
+	r, err := c.admitWritten()
 	if err != nil {
 		return nil, err
 	}
-	workers := c.Workers
-	running := &runningSeeds{ticks: c.ticks(nil)}
-	workers.running, workers.ticks = running, c.ticks(func() { r.tick(running) })
-	err = workers.run(ctx, c.Locks, r.next, r.absorb)
+	defer c.Workers.pool.endUnconfirmed()
+	err = r.runOpening(ctx)
+	if err != nil && !errors.Is(err, context.Canceled) {
+		return nil, err
+	}
+	if err = r.admitEnumerated(ctx); err != nil {
+		return nil, err
+	}
+	err = r.runBlocks(ctx, c.Workers, r.next)
 	if err != nil && !errors.Is(err, context.Canceled) {
 		return nil, err
 	}
 	return r.end(err != nil), nil
+}
+
+// runBlocks has workers run the blocks that next offers.
+func (r *underway) runBlocks(ctx context.Context, w Workers, next func() (task, bool)) error {
+	running := &runningSeeds{ticks: r.ticks(nil)}
+	w.running, w.ticks = running, r.ticks(func() { r.tick(running) })
+	return w.run(ctx, r.Locks, next, r.absorb)
 }
 
 // FirstCatch is the row whose catch comes first when scenarios take turns; nil = there is none.
@@ -282,11 +295,14 @@ type underway struct {
 	done, all int
 	workers   int // of a queue
 	failed    int // rows that are finished and did not come out as expected
+	cutOff    int // those of them that were only interrupted
 	violated  int // rows that are finished and have a violation
 	// crashes counts the crashed seeds of each lock; -1 once another seed has ended.
 	crashes map[string]int
 	// halting has the locks that begin no further block, since one has come back that halts them.
 	halting map[string]bool
+	// halted has those whose rows have ended for it.
+	halted  map[string]bool
 	sighted map[lockDefect]bool
 	// untestable has the locks for which such a seed has been announced.
 	untestable map[string]bool
@@ -304,6 +320,8 @@ func (r *underway) counts(row *rowRun, place int) bool {
 type rowRun struct {
 	*Row
 	number   int
+	slot     int  // its place within a turn, before its number
+	admitted bool // its seeds are known
 	pace     pace
 	order    caseOrder
 	from, to int            // the half-open range of places to run
@@ -318,37 +336,53 @@ type rowRun struct {
 // span is the places from one to before another.
 type span struct{ from, to int }
 
-// begin makes the rows and takes in what the journal holds.
+// begin makes the rows and takes in what the journal holds. It runs no seed.
 func (c *Campaign) begin(ctx context.Context) (*underway, error) {
-	rows, err := c.preparedRows(ctx)
+	r, err := c.admitWritten()
+	if err != nil {
+		return nil, err
+	}
+	return r, r.admitEnumerated(ctx)
+}
+
+// admitWritten makes the rows, and admits all but those with enumerated cases.
+func (c *Campaign) admitWritten() (*underway, error) {
+	rows, err := c.rows()
+	if err == nil {
+		err = c.Journal.checkRows(len(rows))
+	}
 	if err != nil {
 		return nil, err
 	}
 	r := &underway{
-		Campaign: c, crashes: map[string]int{}, halting: map[string]bool{}, sighted: map[lockDefect]bool{},
-		untestable: map[string]bool{},
+		Campaign: c, crashes: map[string]int{}, halting: map[string]bool{}, halted: map[string]bool{},
+		sighted: map[lockDefect]bool{}, untestable: map[string]bool{},
 	}
 	for i, row := range rows {
-		from, to := c.Shard.places(row.Seeds.Len())
-		row.Tally = newTally(row)
-		r.rows = append(r.rows, &rowRun{
-			Row: row, number: i, from: from, to: to, cursor: from, counted: from, waiting: map[int]*Tally{},
-			halts: map[int]bool{},
-		})
-		r.all += to - from
+		r.rows = append(r.rows, &rowRun{Row: row, number: i, waiting: map[int]*Tally{}, halts: map[int]bool{}})
 	}
-	if c.Journal != nil {
-		if err := c.Journal.recall(r); err != nil {
+	r.assignSlots()
+	for _, row := range r.rows {
+		if row.isEnumerated() {
+			continue
+		}
+		if err = r.admit(row); err != nil {
 			return nil, err
 		}
 	}
-	for _, row := range r.rows {
-		row.orderCases()
-		row.pace = c.paceOf(row, len(rows))
-		row.skip()
-	}
-	r.settle()
 	return r, nil
+}
+
+// admit gives a row its seeds, and the results that the journal has of them.
+func (r *underway) admit(row *rowRun) error {
+	row.from, row.to = r.Shard.places(row.Seeds.Len())
+	row.cursor, row.counted, row.Tally, row.admitted = row.from, row.from, newTally(row.Row), true
+	recalled, err := r.Journal.recall(row)
+	r.done, r.all = r.done+recalled, r.all+row.to-row.from
+	row.orderCases()
+	row.pace = r.paceOf(row, len(r.rows))
+	row.skip()
+	return err
 }
 
 // skip moves the cursor over what the journal had.
@@ -456,6 +490,7 @@ func (r *underway) stop() {
 // halt ends the rows of a lock with the seeds that are counted. Later blocks that other workers have run do not count,
 // or the result would depend on how many workers there are.
 func (r *underway) halt(lock string) {
+	r.halted[lock] = true
 	for _, row := range r.rows {
 		if row.Implementation == lock && row.counted < row.to {
 			row.Interrupted, row.to = true, row.counted
@@ -531,7 +566,7 @@ func (r *underway) settle() {
 				r.countNext(row, block)
 				settled = true
 			}
-			if !row.finished && row.counted >= row.to {
+			if row.admitted && !row.finished && row.counted >= row.to {
 				r.finish(row)
 			}
 		}
@@ -588,6 +623,9 @@ func (r *underway) finish(row *rowRun) {
 	if row.Judgement.Conclusion != AsExpected {
 		r.failed++
 	}
+	if row.Interrupted && row.Judgement.Conclusion > AsExpected && row.Judgement.Conclusion <= Inconclusive {
+		r.cutOff++
+	}
 	if row.hasViolation() {
 		r.violated++
 	}
@@ -608,7 +646,7 @@ func (row *rowRun) hasViolation() bool {
 
 // progress is asked after each block, so it reads only the tallies that can have changed.
 func (r *underway) progress() Progress {
-	violated, failing := r.violated, r.failed
+	violated, failing := r.violated, r.failed-r.cutOff
 	for _, row := range r.rows {
 		if !row.finished && row.Ran > 0 && row.hasViolation() {
 			violated++

@@ -256,25 +256,35 @@ func (j *Journal) add(b block) error {
 	return nil
 }
 
-// recall gives a campaign that begins the results that the journal holds.
-func (j *Journal) recall(r *underway) error {
+// checkRows fails if the journal has results of a row that its campaign lacks.
+func (j *Journal) checkRows(rows int) error {
+	if j == nil {
+		return nil
+	}
 	for _, number := range slices.Sorted(maps.Keys(j.blocks)) {
-		if number < 0 || number >= len(r.rows) {
+		if number < 0 || number >= rows {
 			return fmt.Errorf("%s: its results belong to another campaign: there is no row %d; start a new campaign", j.dir,
 				number)
 		}
-		row := r.rows[number]
-		for _, b := range j.blocks[number] {
-			if b.Place < row.from || b.Ran > row.to-b.Place {
-				return fmt.Errorf("%s: its results belong to another campaign: row %d has no %s from place %d on; start a "+
-					"new campaign", j.dir, number, quantity.Plural(b.Ran, "seed"), b.Place)
-			}
-			row.kept = append(row.kept, span{b.Place, b.Place + b.Ran})
-			row.waiting[b.Place] = &b.Tally
-			r.done += b.Ran
-		}
 	}
 	return nil
+}
+
+// recall gives a row the results that the journal holds, and counts their seeds.
+func (j *Journal) recall(row *rowRun) (seeds int, err error) {
+	if j == nil {
+		return 0, nil
+	}
+	for _, b := range j.blocks[row.number] {
+		if b.Place < row.from || b.Ran > row.to-b.Place {
+			return 0, fmt.Errorf("%s: its results belong to another campaign: row %d has no %s from place %d on; start a "+
+				"new campaign", j.dir, row.number, quantity.Plural(b.Ran, "seed"), b.Place)
+		}
+		row.kept = append(row.kept, span{b.Place, b.Place + b.Ran})
+		row.waiting[b.Place] = &b.Tally
+		seeds += b.Ran
+	}
+	return seeds, nil
 }
 
 // Campaign is the campaign of the journal. What is not in the journal, such as the workers, is left to the caller.

@@ -3,6 +3,7 @@ package campaign
 import (
 	"context"
 	"os/exec"
+	"slices"
 	"sync"
 )
 
@@ -27,10 +28,9 @@ func (p *pool) take(start func(context.Context) *exec.Cmd) *workerProcess {
 	return w
 }
 
-// put takes a process back. A failure must also show apart from the seeds that ran before it, so a process that has
-// run seeds and has not checked that itself is ended.
-func (p *pool) put(w *workerProcess) {
-	if p == nil || w.process != nil && w.unconfirmed {
+// keep takes a process back.
+func (p *pool) keep(w *workerProcess) {
+	if p == nil {
 		w.end()
 		return
 	}
@@ -41,14 +41,28 @@ func (p *pool) put(w *workerProcess) {
 	}
 }
 
+// endUnconfirmed ends the processes that have run seeds and do not check themselves that a failure also shows apart
+// from the seeds before it. A rerun must not use those.
+func (p *pool) endUnconfirmed() {
+	p.endIdle(func(w *workerProcess) bool { return w.process != nil && w.unconfirmed })
+}
+
 // drain ends the idle processes. The pool can be used again.
-func (p *pool) drain() {
+func (p *pool) drain() { p.endIdle(func(*workerProcess) bool { return true }) }
+
+func (p *pool) endIdle(chosen func(*workerProcess) bool) {
+	if p == nil {
+		return
+	}
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	var ending sync.WaitGroup
-	for _, w := range p.idle {
-		ending.Go(func() { w.end() })
-	}
+	p.idle = slices.DeleteFunc(p.idle, func(w *workerProcess) bool {
+		ends := chosen(w)
+		if ends {
+			ending.Go(func() { w.end() })
+		}
+		return ends
+	})
 	ending.Wait()
-	p.idle = nil
 }

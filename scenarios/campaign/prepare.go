@@ -5,6 +5,7 @@ package campaign
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
@@ -12,7 +13,7 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
-// Preparation tells how far the runs before the first seed have come.
+// Preparation tells how far the runs that list a program's steps have come.
 type Preparation struct {
 	Implementation string
 	// HasKeys says that the search for the lock keys is over.
@@ -24,30 +25,78 @@ type Preparation struct {
 // Prepare finds the lock keys and lists the steps for the enumerated cases. Run does so too, unless it has been done.
 // The end of ctx and Enough stop it at once.
 func (c *Campaign) Prepare(ctx context.Context) error {
-	_, err := c.preparedRows(ctx)
+	r, err := c.admitWritten()
+	if err != nil {
+		return err
+	}
+	return r.listSteps(ctx)
+}
+
+func (row *rowRun) isEnumerated() bool { return row.Scenario.Cases == scenarios.Enumerated }
+
+// runOpening runs the first seed of each written scenario. Listing the steps can take minutes, and most defects show
+// without them.
+func (r *underway) runOpening(ctx context.Context) error {
+	if !r.TakeTurns || !slices.ContainsFunc(r.rows, (*rowRun).isEnumerated) {
+		return nil
+	}
+	w := r.Workers
+	if w.Queue != nil { // its workers go home after one use
+		w = w.local(w.Number)
+	}
+	w.resumes = true
+	r.settle()
+	return r.runBlocks(ctx, w, func() (task, bool) {
+		if row := r.turn(); row == nil || r.rank(row, row.cursor).turn != openingTurn {
+			return task{}, false
+		}
+		return r.next()
+	})
+}
+
+// admitEnumerated gives the remaining rows one seed for each of their cases.
+func (r *underway) admitEnumerated(ctx context.Context) error {
+	err := r.listSteps(ctx)
+	for _, row := range r.rows {
+		if err != nil || row.admitted {
+			continue
+		}
+		if err = r.admit(row); r.halted[row.Implementation] {
+			r.halt(row.Implementation)
+		}
+	}
+	if err == nil {
+		r.settle()
+	}
 	return err
 }
 
-// preparedRows is rows, with one seed for each enumerated case. The workers get the steps with the scenario.
-func (c *Campaign) preparedRows(ctx context.Context) ([]*Row, error) {
-	rows, err := c.rows()
-	if err != nil {
-		return nil, err
-	}
-	ctx, cancel := endWith(ctx, c.Enough)
+// listSteps gives the scenarios with enumerated cases their surveys, with which the workers get them. No run is made
+// for a row that the opening has ended.
+func (r *underway) listSteps(ctx context.Context) error {
+	ctx, cancel := endWith(ctx, r.Enough)
 	defer cancel()
+	ended, end := context.WithCancel(ctx)
+	end()
 	seeds := 0
-	for _, row := range rows {
-		seeds += min(row.Seeds.Len(), c.Workers.Number)
+	for _, row := range r.rows {
+		seeds += min(row.Seeds.Len(), r.Workers.Number)
 	}
-	for _, row := range rows {
-		if row.Scenario.Cases == scenarios.Enumerated {
-			if err := c.enumerate(ctx, row, c.Workers.local(seeds)); err != nil {
-				return nil, err
-			}
+	w := r.Workers.local(seeds)
+	w.resumes = true
+	for _, row := range r.rows {
+		if !row.isEnumerated() {
+			continue
+		}
+		own := ctx
+		if r.last != nil || r.halted[row.Implementation] {
+			own = ended
+		}
+		if err := r.enumerate(own, row.Row, w); err != nil {
+			return err
 		}
 	}
-	return rows, nil
+	return nil
 }
 
 // enumerate leaves a row without a survey if ctx ends first.

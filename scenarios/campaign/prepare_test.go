@@ -64,6 +64,50 @@ func TestWorkersOfTheSurveyRunTheSeeds(t *testing.T) {
 	}
 }
 
+// openingCampaign has the enumerated cases and two written scenarios.
+func openingCampaign(t *testing.T, w Workers) *Campaign {
+	t.Helper()
+	c := stepsCampaign(t, w)
+	entry, _ := c.Locks.Lookup(c.Implementations[0])
+	entry.Library = true
+	c.Scenarios, c.TakeTurns = scenarios.Suite(entry, 1, time.Second)[:3], true
+	return c
+}
+
+func TestWrittenScenariosRunBeforeTheSurvey(t *testing.T) {
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	c := openingCampaign(t, Workers{})
+	c.Progress = func(now Progress) {
+		if now.Done == 2 {
+			interrupt()
+		}
+		if now.Failing > 0 {
+			t.Errorf("an interrupted row counts as failing: %+v", now)
+		}
+	}
+	rows, err := c.Run(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if steps := rows[0]; steps.Scenario.Survey != "" || !steps.Interrupted || rows[1].Ran != 1 || rows[2].Ran != 1 {
+		t.Errorf("the rows have %d, %d and %d seeds, and the survey is %q", steps.Ran, rows[1].Ran, rows[2].Ran,
+			steps.Scenario.Survey)
+	}
+}
+
+func TestOpeningChangesNoResultAndCostsNoProcess(t *testing.T) {
+	long.ForChange(t)
+	inOrder := openingCampaign(t, Workers{})
+	inOrder.TakeTurns = false
+	b, started := countedBinary(t, "serve")
+	got, want := Hash(runCampaign(t, openingCampaign(t, b.Workers(1)))), Hash(runCampaign(t, inOrder))
+	if got != want || started.Load() != 1 || len(b.pool.idle) > 0 {
+		t.Errorf("the hash is %x, want %x; %d processes started, and %d are left", got, want, started.Load(),
+			len(b.pool.idle))
+	}
+}
+
 // The workers never answer, so only the clock can report progress and only the cut can end the campaign.
 func TestPreparationIsShownAndCutShort(t *testing.T) {
 	long.ForChange(t)

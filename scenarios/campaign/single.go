@@ -74,7 +74,7 @@ type remote struct{ binary *TestBinary }
 
 func (r remote) ask(t task) *reply {
 	p := r.binary.processes().take(r.binary.Command)
-	defer r.binary.pool.put(p)
+	defer r.binary.pool.keep(p)
 	return p.single(context.Background(), t).Reply
 }
 

@@ -153,7 +153,7 @@ func (b *TestBinary) Workers(number int) Workers {
 func (b *TestBinary) Start(ctx context.Context, command func(context.Context) *exec.Cmd, greeting any) error {
 	b.Close()
 	p := b.processes().take(command)
-	defer b.pool.put(p)
+	defer b.pool.keep(p)
 	return p.exchange(ctx, nil, greeting)
 }
 

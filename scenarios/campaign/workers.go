@@ -30,6 +30,8 @@ type Workers struct {
 	pool    *pool // nil unless they are those of a TestBinary
 	ticks   ticks
 	running *runningSeeds
+	// resumes says that the campaign goes on afterwards, so that its processes stay whatever they have run.
+	resumes bool
 }
 
 // local returns the workers for runs by themselves. Only those of a TestBinary are known to have the campaign's locks.
@@ -118,7 +120,11 @@ func (w Workers) begin(ctx context.Context) (tasks chan task, answers chan answe
 			}
 		})
 	}
-	return tasks, answers, failed, working.Wait
+	return tasks, answers, failed, func() {
+		if working.Wait(); !w.resumes {
+			w.pool.endUnconfirmed()
+		}
+	}
 }
 
 // runHere is run without any process.
@@ -147,7 +153,7 @@ func (w Workers) work(ctx context.Context, tasks <-chan task, answers chan<- ans
 	var process *workerProcess
 	defer func() {
 		if process != nil {
-			w.pool.put(process)
+			w.pool.keep(process)
 		}
 	}()
 	for {

@@ -19,12 +19,16 @@ type LongHold struct {
 	Err error
 }
 
-// NeedsLongHold reports whether a lock's result depends on Options.LongHolds. That is so if its rows can pass, and it
-// does not declare that it renews its holds.
-func (o Options) NeedsLongHold(rows []*campaign.Row, lock campaign.Description) bool {
+// MayHideRenewal reports whether a lock could renew its holds without declaring it.
+func MayHideRenewal(lock campaign.Description) bool {
 	g := lock.Guarantees
-	return !g.Renewed && subject.Declared(g) == subject.Lock && lock.Backend != scenarios.ZooKeeperMachine &&
-		passes(o.copies(rows), lock)
+	return !g.Renewed && subject.Declared(g) == subject.Lock && lock.Backend != scenarios.ZooKeeperMachine
+}
+
+// NeedsLongHold reports whether a lock's result depends on Options.LongHolds. That is so if its rows can pass, and it
+// may hide its renewal.
+func (o Options) NeedsLongHold(rows []*campaign.Row, lock campaign.Description) bool {
+	return MayHideRenewal(lock) && passes(o.copies(rows), lock)
 }
 
 // passes reports whether nothing so far speaks against a lock.
@@ -39,15 +43,15 @@ func (o Options) requireDeclarations(rows []*campaign.Row) {
 			continue
 		}
 		own := Of(rows, lock.Name)
-		if err := cmp.Or(checkDraft(lock), checkRenewal(o.LongHolds[lock.Name], lock), checkCleanUp(own, lock)); err != nil {
+		if err := cmp.Or(checkDraft(lock), CheckRenewal(o.LongHolds[lock.Name], lock), checkCleanUp(own, lock)); err != nil {
 			leaveUnknown(own[0], campaign.KindUntested, err.Error())
 		}
 	}
 }
 
-// checkRenewal returns an error if a lock extends its holds without declaring it. The suite would pass such a lock
+// CheckRenewal returns an error if a lock extends its holds without declaring it. The suite would pass such a lock
 // without testing its renewal.
-func checkRenewal(hold LongHold, lock campaign.Description) error {
+func CheckRenewal(hold LongHold, lock campaign.Description) error {
 	if hold.Err != nil {
 		return fmt.Errorf("a single long hold could not be finished: %w", hold.Err)
 	} else if hold.Renewal == "" {

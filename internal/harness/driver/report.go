@@ -24,6 +24,11 @@ func (tr *trial) report(r *gate.Result) string {
 		tr.t.Error(failure)
 		return failure
 	}
+	if len(r.Mistakes) > 0 {
+		text := r.Mistakes[0].Problems[0].Text // a test has one lock
+		tr.t.Error("picklock: " + text)
+		return text
+	}
 	for _, failure := range r.Gone {
 		tr.Retried(failure)
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/internal/harness/summary"
+	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
@@ -15,6 +16,8 @@ type Result struct {
 	summary.Summary
 	// Replays are the regression cases that ran. The summary has a row for each.
 	Replays []Replay
+	// Mistakes are those in the set-up that have kept all seeds from running. The summary has them as rows too.
+	Mistakes []ci.Row
 	// Baseline is the one that applied, which is the new one after Options.WriteBaseline. It may be nil.
 	Baseline *campaign.Baseline
 	// BaselineUnwritten says that Options.WriteBaseline has not been written, since the campaign is incomplete.
@@ -31,18 +34,23 @@ type gate struct {
 
 	firstSeen    firstSeen
 	lastFailures []*failureFile
+	longHolds    longHolds
 }
 
 // Run runs a gate. An error says that there is no result; a defect is no error. The end of ctx is an interrupt: Run
 // then starts no further seed, and reports what it has.
 func Run(ctx context.Context, o Options) (r Result, err error) {
-	g := &gate{Options: o}
+	g := &gate{Options: o, longHolds: longHolds{}}
 	r.Summary = summary.Summary{Locks: o.Locks, Rerun: o.Rerun, Timed: o.Timed, PlainBuild: o.PlainBuild}
 
 	if r.Replays, err = g.replayRegressionCases(); err != nil {
 		return r, err
 	}
-	if r.Besides = append(slices.Clone(o.Besides), rowsOf(r.Replays)...); g.endsAfter(r.Replays) {
+	if !g.endsAfter(r.Replays) {
+		r.Mistakes = g.checkSetUp()
+	}
+	r.Besides = slices.Concat(o.Besides, rowsOf(r.Replays), r.Mistakes)
+	if g.endsAfter(r.Replays) || len(r.Mistakes) > 0 {
 		r.Conclusion, r.Complete = summary.ConcludeBesides(r.Besides), true
 		return r, nil
 	}

@@ -91,6 +91,7 @@ type Stage string
 // The stages, in the words that are shown.
 const (
 	Replaying Stage = "running the regression cases"
+	Holding   Stage = "checking whether the lock renews"
 	Shrinking Stage = "shrinking one seed of each defect"
 )
 

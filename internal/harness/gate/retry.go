@@ -68,7 +68,7 @@ func (g *gate) rememberFailures(decided decide.Result) (gone []LastFailure) {
 
 // retry runs the seed of each failure whose scenario the campaign has, and reports its result at once.
 func (file *failureFile) retry(ctx context.Context, c *campaign.Campaign, report func(LastFailure)) {
-	if len(file.failures) == 0 || c.Prepare(ctx) != nil { // running the campaign reports the error
+	if _, err := c.Size(); err != nil { // running the campaign reports it
 		return
 	}
 	for _, f := range file.failures {
@@ -77,6 +77,9 @@ func (file *failureFile) retry(ctx context.Context, c *campaign.Campaign, report
 		})
 		if i < 0 || f.Folded || ctx.Err() != nil {
 			continue
+		}
+		if c.Scenarios[i].Cases == scenarios.Enumerated && c.Prepare(ctx) != nil {
+			return
 		}
 		if state := file.retryOne(ctx, c, c.Scenarios[i], f); ctx.Err() == nil {
 			report(LastFailure{file.lock, f.Name, state})
