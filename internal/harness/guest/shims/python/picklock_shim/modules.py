@@ -19,13 +19,12 @@ from typing import Any
 
 from . import handoffs, patch, pristine, replacements, scheduler, stacks
 
-_CLIENTS = ("redis", "valkey", "kazoo", "hiredis", "libvalkey")
 # Their native code only computes.
 _ACCELERATED = ("markupsafe", "msgpack", "orjson", "pydantic_core", "simplejson", "ujson", "wrapt", "yaml")
 
 _bootstrap: Any = sys.modules["_frozen_importlib"]
 _load_unlocked = _bootstrap._load_unlocked
-_shared = dict.fromkeys((*sys.stdlib_module_names, *_CLIENTS, *_ACCELERATED), True)  # by top-level package
+_shared = dict.fromkeys((*sys.stdlib_module_names, *stacks.CLIENTS, *_ACCELERATED), True)  # by top-level package
 _unshared: set[str] = set()  # packages of --shared, and what they import, that each machine loads all the same
 _loading_shared = False
 _path = ""
@@ -150,7 +149,7 @@ def _register_lock_scripts() -> None:
 def repeats(module: str) -> bool:
     """Whether a module runs the same lines in every run. A shared one may fill a cache in the first."""
     package = module.partition(".")[0]
-    return package in _CLIENTS or not _shared.get(package)
+    return package in stacks.CLIENTS or not _shared.get(package)
 
 
 def is_shared(module: str) -> bool:

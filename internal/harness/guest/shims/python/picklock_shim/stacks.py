@@ -40,6 +40,8 @@ DEFECTS = (
 origin = contextvars.ContextVar("origin", default="")
 """Where the lock's own code started the running asyncio task, or queued the work of this thread."""
 
+CLIENTS = ("redis", "valkey", "kazoo", "hiredis", "libvalkey")
+
 
 class WorkError(RuntimeError):
     """How the work fails."""
@@ -199,6 +201,13 @@ def explain(error: BaseException) -> str:
     return text
 
 
+def _importing_client(error: BaseException) -> str:
+    """The client library whose import an error has ended, if any."""
+    frames = (frame for frame, _ in traceback.walk_tb(error.__traceback__) if frame.f_code.co_name == "<module>")
+    packages = (str(frame.f_globals.get("__name__")).partition(".")[0] for frame in frames)
+    return next((package for package in packages if package in CLIENTS), "")
+
+
 def describe(error: BaseException) -> str:
     try:
         text = re.sub(r" at 0x[0-9a-f]+", "", str(error))  # addresses differ between runs
@@ -206,7 +215,10 @@ def describe(error: BaseException) -> str:
         text = "<exception str() failed>"
     if isinstance(error, ModuleNotFoundError):
         remedies = f"install it for {sys.executable}, name another interpreter with --runtime"
-        text += f" ({remedies}, or {_replace(error.name or 'NAME')})"
+        if client := _importing_client(error):  # it is loaded once for all machines, without their replacements
+            text += f" ({client} imports it: {remedies}, or upgrade {client})"
+        else:
+            text += f" ({remedies}, or {_replace(error.name or 'NAME')})"
     return f"{type(error).__name__}: {text}".removesuffix(": ")
 
 

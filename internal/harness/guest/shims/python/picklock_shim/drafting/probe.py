@@ -42,6 +42,19 @@ def needs_zookeeper() -> bool:
     return not isinstance(found, str) and found.server is project.ZOOKEEPER
 
 
+def _import_failure() -> str:
+    """Why the client library cannot be imported, or else an empty text."""
+    found = _target()
+    if isinstance(found, str):
+        return ""
+    client = "kazoo.client" if needs_zookeeper() else found.server.libraries[0]
+    try:
+        importlib.import_module(client)
+    except Exception as error:
+        return f"a draft needs {client}, which cannot be imported: {stacks.explain(error)}"
+    return ""
+
+
 def _plan() -> Generator[Trial, None, dict[str, object]]:
     if isinstance(function := _target(), str):
         return {"Error": function}
@@ -87,8 +100,15 @@ def _watched_report(action: str, text: str, stack: str) -> None:
     _report(action, text, stack)
 
 
+def _finish(answer: dict[str, object]) -> None:
+    scheduler.machine.send(f"drafted 0 {host.encode(json.dumps(answer))}")
+
+
 def run(m: jobs.Machine) -> None:
     global _trial
+    if failure := _import_failure():
+        _finish({"Error": failure})
+        return
     if needs_zookeeper():
         _watch_kazoo()
     else:
@@ -97,10 +117,9 @@ def run(m: jobs.Machine) -> None:
     try:
         _trial = next(_trials)
     except StopIteration as end:
-        scheduler.machine.send(f"drafted 0 {host.encode(json.dumps(end.value))}")
+        _finish(end.value)
     except Exception as error:
-        failure = {"Error": f"internal error, please report it: {stacks.describe(error)}"}
-        scheduler.machine.send(f"drafted 0 {host.encode(json.dumps(failure))}")
+        _finish({"Error": f"internal error, please report it: {stacks.describe(error)}"})
     else:
         _trial.play(m)
         stacks.refuse("the trial is over")  # this also ends the application's threads

@@ -37,12 +37,16 @@ class Target:
 
 
 def _root(path: Path, tree: ast.Module) -> Path:
-    """The directory from which most of the file's imports can be found."""
+    """The directory from which most of the file's imports can be found. It is within the file's repository."""
     nodes = list(ast.walk(tree))
     imported = [alias.name for node in nodes if isinstance(node, ast.Import) for alias in node.names]
     imported += [node.module or "" for node in nodes if isinstance(node, ast.ImportFrom) and not node.level]
     levels = max((node.level for node in nodes if isinstance(node, ast.ImportFrom)), default=0)
     parents = list(path.parents)
+    repository = next((p for p in parents if (p / ".git").exists()), parents[-1])
+    # A repository that is itself a package is imported from above.
+    top = next((p for p in (repository, *repository.parents) if not (p / "__init__.py").exists()), repository)
+    parents = parents[: parents.index(top) + 1]
     candidates = [p for p in parents[levels:] if "." not in str(path.parent.relative_to(p)).strip(".")] or parents
 
     def fit(directory: Path) -> tuple[int, bool]:
