@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
@@ -42,9 +41,6 @@ func writeCoverage(in *source.LockSource, out io.Writer, rows []*campaign.Row, d
 		fmt.Fprintf(out, "\n%s:\n", visible.Line(lock.Name))
 		for _, line := range lines {
 			cli.WriteLine(out, "  ", line)
-		}
-		if table := summary.StepTable(own); verbose && len(table) > 0 {
-			fmt.Fprintf(out, "\n  %s\n", strings.Join(table, "\n  "))
 		}
 	}
 }

@@ -39,7 +39,7 @@ scenario or a condition. "picklock explain terms" lists the terms.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return explain(cmd, args, only) },
 	}
 	cmd.Flags().StringVar(&only.server, "server", "", "show only the code for this `server`: redis or zookeeper")
-	cmd.Flags().StringVar(&only.variant, "variant", "", "show only this `variant` of the fix, as a failure prints it")
+	cmd.Flags().StringVar(&only.variant, "variant", "", "show only this `variant` of the fix, by its fix_id in result.json")
 	return cmd
 }
 
@@ -66,7 +66,7 @@ func explain(cmd *cobra.Command, args []string, only explainFilter) error {
 		var page strings.Builder
 		name, err := completeName(word, all)
 		if err == nil && only.variant != "" && cause.SelectVariants(name, only.variant) == nil {
-			return cli.Usage("--variant %q: %s has no such fix; copy it from the failure, or leave it out", only.variant, name)
+			return cli.Usage("--variant %q: %s has no such fix; copy a fix_id of the result, or omit it", only.variant, name)
 		}
 		if err == nil {
 			writeExplanation(&page, name, only)

@@ -56,7 +56,8 @@ func (r *reporter) writeCampaign(ctx context.Context, out io.Writer, found *gate
 	writeBesides(out, result.Rows[len(rows):])
 	own = slices.DeleteFunc(slices.Clone(own), func(row ci.Row) bool { return row.LeftOut && row.Result != ci.NotChecked })
 	terse := r.terse(decided)
-	r.writeRows(out, own, terse)
+	noun := summary.RowNoun(rows)
+	r.writeRows(out, own, noun, terse)
 	repeated := 0
 	warned := map[[2]string]bool{} // many scenarios show the same warning
 	for _, w := range decided.Warnings {
@@ -85,7 +86,7 @@ func (r *reporter) writeCampaign(ctx context.Context, out io.Writer, found *gate
 			}
 		}
 	}
-	writeRepeats(out, repeated)
+	writeRepeats(out, repeated, noun)
 	for _, row := range rows {
 		if row.Unstable.Seeds > 0 && ctx.Err() == nil {
 			setup := rowSetup(row, row.Unstable.First[0].Seed)
@@ -149,9 +150,9 @@ func onlyRepeats(row ci.Row) bool {
 		!slices.ContainsFunc(row.Problems, func(p ci.Problem) bool { return !p.Repeated && p.Severity != ci.Note })
 }
 
-func writeRepeats(out io.Writer, rows int) {
+func writeRepeats(out io.Writer, rows int, noun string) {
 	if rows > 0 {
-		fmt.Fprintf(out, "\n%s did not pass for the same reason; -v lists them\n", quantity.Plural(rows, "more row"))
+		fmt.Fprintf(out, "\n%s did not pass for the same reason; -v lists them\n", quantity.Plural(rows, "more "+noun))
 	}
 }
 
@@ -215,7 +216,7 @@ func (r *reporter) mostListed() int {
 }
 
 // writeRows lists the rows; of many only those that are not as expected, unless all are asked for.
-func (r *reporter) writeRows(out io.Writer, rows []ci.Row, terse bool) {
+func (r *reporter) writeRows(out io.Writer, rows []ci.Row, noun string, terse bool) {
 	passed, failed, notChecked := 0, 0, 0
 	if all := len(rows); all > r.mostListed() && !r.verbose || terse {
 		rows = slices.DeleteFunc(slices.Clone(rows), func(row ci.Row) bool { return row.Passed })
@@ -243,13 +244,13 @@ func (r *reporter) writeRows(out io.Writer, rows []ci.Row, terse bool) {
 		return
 	}
 	if failed > 0 {
-		fmt.Fprintf(out, "%s failed by the listed defects alone; -v lists them\n", quantity.Plural(failed, "row"))
+		fmt.Fprintf(out, "%s failed by the listed defects alone; -v lists them\n", quantity.Plural(failed, noun))
 	}
 	if notChecked > 0 {
-		fmt.Fprintf(out, "%s not checked; -v lists them\n", quantity.Plural(notChecked, "row"))
+		fmt.Fprintf(out, "%s not checked; -v lists them\n", quantity.Plural(notChecked, noun))
 	}
 	if passed > 0 {
-		fmt.Fprintf(out, "%s as expected; -v lists them\n", quantity.Plural(passed, "row"))
+		fmt.Fprintf(out, "%s as expected; -v lists them\n", quantity.Plural(passed, noun))
 	}
 }
 

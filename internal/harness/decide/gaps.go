@@ -104,8 +104,8 @@ var gapKinds = map[campaign.Kind]gap.Kind{
 	campaign.KindUnsupported: gap.Unsupported, campaign.KindInterrupted: gap.Interrupted,
 }
 
-// mostNamedCases is how many cases a gap spells out.
-const mostNamedCases = 3
+// mostNamedPlaces is how many places a gap spells out.
+const mostNamedPlaces = 3
 
 // ofCases has the enumerated cases that were not planned, not run or not reached.
 func ofCases(rows []*campaign.Row) (all []Gap) {
@@ -118,21 +118,33 @@ func ofCases(rows []*campaign.Row) (all []Gap) {
 			}
 			all = append(all, Gap{Gap: g, Rows: first, Blocking: blocking})
 		}
-		var missed []string
-		for _, c := range row.Cases {
-			if c.Reached == 0 {
-				missed = append(missed, c.Name)
-			}
-		}
-		if n := len(missed); n > mostNamedCases {
-			missed = append(missed[:mostNamedCases], fmt.Sprintf("%d more", n-mostNamedCases))
-		}
-		if len(missed) > 0 {
-			text := "not reached: " + quantity.List(missed)
+		if text := notReached(row.Cases); text != "" {
 			all = append(all, Gap{Gap: gap.Gap{Kind: gap.NotReached, Text: text}, Rows: first})
 		}
 	}
 	return all
+}
+
+// notReached counts the cases whose fault or race did not come about, and says where they are.
+func notReached(cases []tally.Case) string {
+	missed, places := 0, []string{}
+	for _, c := range cases {
+		if c.Reached > 0 {
+			continue
+		}
+		missed++
+		if place := cmp.Or(c.Source, c.Step, c.Name); !slices.Contains(places, place) {
+			places = append(places, place)
+		}
+	}
+	if missed == 0 {
+		return ""
+	}
+	if n := len(places); n > mostNamedPlaces {
+		places = append(places[:mostNamedPlaces], fmt.Sprintf("%d more", n-mostNamedPlaces))
+	}
+	return fmt.Sprintf("not tested: %s in which the planned fault or race did not happen, at %s",
+		quantity.Plural(missed, "case"), quantity.List(places))
 }
 
 // ofApplication has what the test of a job leaves unchecked in all its runs.

@@ -114,6 +114,6 @@ func notExercised(rows []*campaign.Row) []Gap {
 	if len(g.NotExercised) == 0 {
 		return nil
 	}
-	text := "not exercised by these seeds: " + g.List(g.NotExercised)
+	text := "not tested, since no run could have broken them: " + g.List(g.NotExercised)
 	return []Gap{{Gap: gap.Gap{Kind: gap.NotExercised, Text: text}, Rows: rows[:1], Properties: g.NotExercised}}
 }

@@ -59,15 +59,16 @@ func TestDefects(t *testing.T) {
 	}
 	for _, test := range []struct{ known, flag, want string }{
 		{"", "", `Two holders at once.*unlock of unlocked mutex` +
-			`.*\{Name: "` + release + `", Seeds: 0, Signatures: "Unlock: DEL", Needs: "no fault", Reason: ""\},` +
 			`.*2 defects in 12 seeds\s+1. ` + release + `[^\n]*defects_test.go:\d+\)\s+critical: .*fix: .*2. ` + crash +
-			`[^\n]*defects_test.go:\d+\).*next: .*FAIL`},
+			`[^\n]*defects_test.go:\d+\)` +
+			`.*\{Name: "` + release + `", Seeds: 0, Signatures: "Unlock: DEL", Needs: "no fault", Reason: ""\},` +
+			`.*next: .*FAIL`},
 		{crash, "-picklock.failon=critical", `1 defect in 12 seeds.*FAIL`},
 		{crash, "-picklock.failon=worst", `-picklock.failon: no level is named "worst".*FAIL`},
 		{release + "=Unlock: " + crash, "", `only accepted defects.*PASS`},
 		{release + "=Lock: " + crash, "", `Two holders at once` +
-			`.*Seeds: 1, Signatures: "Lock:; Unlock: DEL", Reason: "later"\},` +
-			`.*also occurs as "Unlock: DEL".*1 defect in 12 seeds.*FAIL`},
+			`.*also occurs as "Unlock: DEL".*1 defect in 12 seeds` +
+			`.*Seeds: 1, Signatures: "Lock:; Unlock: DEL", Reason: "later"\},.*FAIL`},
 		{release, "", `1 defect in 12 seeds\s+1. ` + crash + `.*FAIL`},
 		{release + " " + crash, "", `12 seeds of 1 scenario: only accepted defects.*count not checked.*PASS`},
 		{release + " " + crash, "-picklock.ignoreknown=true", `2 defects in 12 seeds`},

@@ -45,12 +45,12 @@ func (tr *trial) failures(r *gate.Result) []string {
 		notes = append(notes, summary.CountDifferences(r.Defects)...)
 	}
 	notes = append(notes, summary.Excused(r.Rows)...)
-	parts = append(parts, summary.Omitted(r.Defects), tr.warnings(r),
-		summary.HowToAccept(r.Defects, tr.lock), strings.Join(append(objections, notes...), "\n"))
+	parts = append(parts, summary.Omitted(r.Defects), tr.warnings(r), strings.Join(append(objections, notes...), "\n"))
 	if !tr.failFast {
 		parts = append(parts, tr.unfinished(r.Result))
 	}
-	return []string{strings.Join(nonEmpty(append(parts, list, summary.NextStep(r.Defects))), "\n\n")}
+	parts = append(parts, list, summary.HowToAccept(r.Defects, tr.lock), summary.NextStep(r.Defects))
+	return []string{strings.Join(nonEmpty(parts), "\n\n")}
 }
 
 func (tr *trial) warnings(r *gate.Result) string {

@@ -84,7 +84,7 @@ func (tr *trial) pass(result *gate.Result) string {
 	lines = append(lines, summary.EntryNotes(result.Defects, tr.lock)...)
 	gaps := slices.Concat(result.GapsOf(""), result.GapsOf(tr.lock.Name))
 	lines = slices.Concat(lines, nonEmpty([]string{tr.warnings(result)}), summary.Steps(rows, gaps),
-		summary.Coverage(rows), summary.Excused(rows), summary.StepTable(rows))
+		summary.Coverage(rows), summary.Excused(rows))
 	if len(result.Replays) > 0 {
 		lines = append(lines, quantity.Plural(len(result.Replays), "regression case")+" replayed")
 	}

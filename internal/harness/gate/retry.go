@@ -163,7 +163,7 @@ func (file *failureFile) update(rows []*campaign.Row, defects []decide.Defect) (
 		case slices.ContainsFunc(rows, func(row *campaign.Row) bool { return row.Defect(f.Name).Seeds > 0 }):
 		case !slices.ContainsFunc(rows, f.retestedBy):
 			now = append(now, f)
-		case !f.Folded:
+		case !f.Folded && !slices.Contains(gone, LastFailure{file.lock, f.Name, state}): // defects can share a name
 			gone = append(gone, LastFailure{file.lock, f.Name, state})
 		}
 	}

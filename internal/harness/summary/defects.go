@@ -141,6 +141,32 @@ func Fix(d decide.Defect) string {
 	return cmp.Or(d.Fix, cause.Declared(d.Row.Implementation, subject, zooKeeper).Fix(d.Name))
 }
 
+// Spread says that one defect fails many rows, so that their count is not taken for that of the defects. It is empty
+// unless there are more such rows than defects.
+func Spread(all []decide.Defect, rows []*campaign.Row) string {
+	showing, failed := decide.Showing(all), 0
+	for _, row := range rows {
+		if slices.ContainsFunc(row.Judgement.Reasons, func(r campaign.Reason) bool {
+			return r.Conclusion != campaign.AsExpected && len(r.Defects) > 0
+		}) {
+			failed++
+		}
+	}
+	if len(showing) == 0 || failed <= len(showing) {
+		return ""
+	}
+	return fmt.Sprintf("%s to fix; the last line counts %ss, not defects", quantity.Plural(len(showing), "defect"),
+		RowNoun(rows))
+}
+
+// RowNoun is what a reader would call one of some rows.
+func RowNoun(rows []*campaign.Row) string {
+	if slices.ContainsFunc(rows, func(row *campaign.Row) bool { return row.Implementation != rows[0].Implementation }) {
+		return "row"
+	}
+	return "scenario"
+}
+
 // NextStep is the one thing to do after a failure. It is empty if no defect fails a lock by occurring.
 func NextStep(all []decide.Defect) string {
 	showing := decide.Showing(all)
@@ -154,14 +180,11 @@ func NextStep(all []decide.Defect) string {
 	return visible.Line("next: fix defect 1" + place + " and run again; for the reason, see: " + explainCommand(first))
 }
 
-// explainCommand leaves out the other variants of a defect's fix, and the code for the other server.
+// explainCommand leaves out the code for the other server.
 func explainCommand(d decide.Defect) string {
 	command, server := "picklock explain "+d.Name, cmp.Or(d.Row.Scenario.Server, scenarios.RedisMachine)
 	if _, other := repair.CodeFor(d.Name, server != scenarios.ZooKeeperMachine); other != "" {
 		command += " --server " + server
-	}
-	if d.FixID != "" {
-		command += " --variant " + d.FixID
 	}
 	return command
 }

@@ -86,7 +86,7 @@ func (s syntax) line(k campaign.KnownDefect) string {
 // HowToAccept gives the lines to paste into a user-supplied lock's declaration. It is empty if there are none.
 func HowToAccept(all []decide.Defect, lock campaign.Description) string {
 	s := syntaxOf(lock)
-	lines, counted := []string{"to accept a defect, give its line a reason and put it into " + s.where}, true
+	lines, counted := []string{"if a fix must wait, give its line a reason and paste it into " + s.where}, true
 	line := func(d decide.Defect, k campaign.KnownDefect) string {
 		if d.Status == decide.New && (!d.Counted || k.In != "") {
 			k.Seeds, counted = 0, false

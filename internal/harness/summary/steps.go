@@ -3,7 +3,6 @@ package summary
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
@@ -12,7 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
-// Steps says in a few lines which steps met which disturbances, and what the gaps of a pass are.
+// Steps says in a few lines what the enumerated cases have tried, and what the gaps of a pass are.
 func Steps(rows []*campaign.Row, gaps []decide.Gap) (lines []string) {
 	for _, row := range decide.Joined(rows) {
 		if len(row.Cases) > 0 {
@@ -34,34 +33,7 @@ func countCases(cases []tally.Case) string {
 		}
 	}
 	disturbances, steps := tally.StepTable(reached)
-	return fmt.Sprintf("%s at %s met %s in %s", quantity.Plural(len(steps), "step"),
-		quantity.Plural(len(sources), "source line"), quantity.Plural(len(disturbances), "disturbance"),
-		quantity.Plural(len(reached), "case"))
-}
-
-var marks = map[string]string{"passed": "+", "violated": "x", "not reached": "?", "": "."}
-
-// StepTable draws the steps against the disturbances. Its lines must not be wrapped.
-func StepTable(rows []*campaign.Row) (lines []string) {
-	for _, row := range decide.Joined(rows) {
-		disturbances, steps := tally.StepTable(row.Cases)
-		for i, name := range disturbances {
-			lines = append(lines, strings.Repeat("| ", i)+name)
-		}
-		for _, step := range steps {
-			var line strings.Builder
-			for _, c := range step.Cases {
-				line.WriteString(marks[c.Result()] + " ")
-			}
-			name := step.Role + "/" + step.Step
-			if step.Source != "" && !strings.HasPrefix(step.Step, step.Source) {
-				name += " at " + step.Source
-			}
-			lines = append(lines, line.String()+" "+visible.Line(name))
-		}
-	}
-	if len(lines) > 0 {
-		lines = append(lines, "+ passed, x violated, ? not reached, . no case")
-	}
-	return lines
+	return fmt.Sprintf("tried %s of fault or race at %s on %s of your code, in %s",
+		quantity.Plural(len(disturbances), "kind"), quantity.Plural(len(steps), "point"),
+		quantity.Plural(len(sources), "line"), quantity.Plural(len(reached), "case"))
 }
