@@ -100,7 +100,7 @@ func BenchmarkRow(b *testing.B) {
 // TestAgreesWithRealServers reads the manual's table of real faults. A lock has two holders in a column, or in one
 // form of it, exactly if it had them on real servers under a fault of that kind.
 func TestAgreesWithRealServers(t *testing.T) {
-	long.ForChange(t)
+	long.ForRelease(t)
 	redis := []string{"redis/locker", "redis/getset-repaired", "redis/pubsub", "redis/setnx-px"}
 	zooKeeper := []string{"zk/locker", "zk/fair-repaired", "zk/fair-repaired!read-proof", "zk/fair-repaired!sync-proof"}
 	for _, test := range []struct {

@@ -2,6 +2,7 @@
 package repeats
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -14,7 +15,7 @@ import (
 
 var (
 	first = flag.Uint64("first", 0, "the number of the first run to draw")
-	runs  = flag.Uint64("runs", 1600, "how many runs to draw")
+	runs  = flag.Uint64("runs", 0, "how many runs to draw, instead of as many as the tier has")
 	times = flag.Int("times", 2, "how often to make each drawn run")
 )
 
@@ -25,7 +26,11 @@ func TestDrawnRunsRepeat(t *testing.T) {
 	for _, lock := range runner.Catalogue().List() {
 		subjects = append(subjects, newSubject(t, lock))
 	}
-	for number := *first; number < *first+*runs; number++ {
+	count := uint64(400)
+	if long.IsRelease() {
+		count = 1600
+	}
+	for number := *first; number < *first+cmp.Or(*runs, count); number++ {
 		random := rand.New(rand.NewPCG(number, 0))
 		lock, source := pick(random, subjects...), pick(random, sources...)
 		setup := runner.Setup{Implementation: lock.Name, Seed: 1 + random.Uint64N(100_000)}
