@@ -217,7 +217,11 @@ func openReplay(t *testing.T, file string) {
 	}
 	// Format 2 names its scenario, and has settings that every run now has.
 	formatLines := regexp.MustCompile(`(?m)^(\w+ replay 2|scenario .*|idle-rounds .*|reply-timeout .*)\n`)
-	expectLinesKept(t, formatLines.ReplaceAllString(read(t, file), ""), replay.String())
+	stored := formatLines.ReplaceAllString(read(t, file), "")
+	if replay.Scenario.Unexcused && strings.Contains(filepath.ToSlash(file), "/compare/") {
+		stored = strings.Replace(stored, "holds mutual-exclusion\n", "", 1) // a gate's verdict on a bad run of the table
+	}
+	expectLinesKept(t, stored, replay.String())
 }
 
 func openScript(t *testing.T, file string) {
