@@ -92,8 +92,8 @@ func (o *Outcome) find(w Wanted) (Choice, bool) {
 
 // lists reports whether a finding's violation is among the verdicts. A measurement lists only one of its overlaps.
 func (o *Outcome) lists(f *mechanism.Finding) bool {
-	if f.Property != checker.MutualExclusion || o.Timeline == nil || !o.Timeline.Header.HasTableResults() {
-		return true
-	}
-	return slices.Equal(o.Verdicts[0].Violations[0].Events, f.Violation.Events)
+	isSame := func(v checker.Violation) bool { return slices.Equal(v.Events, f.Violation.Events) }
+	return slices.ContainsFunc(o.Verdicts, func(v checker.Verdict) bool {
+		return v.Property == f.Property && slices.ContainsFunc(v.Violations, isSame)
+	})
 }
