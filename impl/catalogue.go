@@ -26,7 +26,7 @@ type Entry struct {
 	Servers bool
 	// ServerVersion is the flavour and release that the simulated Redis imitates, such as "valkey 9.1".
 	ServerVersion string `json:",omitzero"`
-	// TimeServer says that the lock asks the time service of Environment.TimeServer.
+	// TimeServer says that the lock asks the time service of Environment.TimeServer. See AsksTimeServer.
 	TimeServer bool
 	// Library says that the lock is ordinary code from elsewhere: it takes the time from package time and brings a client
 	// library, New may connect, and nobody knows what its records look like.
@@ -48,6 +48,17 @@ type Entry struct {
 	Writable []string `json:"-"`
 	// New makes a handle. It connects nothing: the first call that needs a server dials it.
 	New func(env Environment, settings Settings) (Lock, error)
+}
+
+// A lock with a time server can have the knob ClockKnob. With the value LocalClock it uses its machine's clock instead.
+const (
+	ClockKnob  = "clock"
+	LocalClock = "local"
+)
+
+// AsksTimeServer reports whether the lock needs the time service with these knobs.
+func (e Entry) AsksTimeServer(knobs map[string]string) bool {
+	return e.TimeServer && knobs[ClockKnob] != LocalClock
 }
 
 // Guarantees are the guarantees that an implementation claims.

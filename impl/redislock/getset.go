@@ -8,7 +8,6 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/impl/timeserver"
 )
 
 // GetSet is the published reentrant lock on SETNX, GET and GETSET: its server commands, their order and its
@@ -25,6 +24,10 @@ import (
 //
 // The published client of the time server is a fault of its own (R34), and used only with the knob time-published. It
 // connects at the first question here, there when the lock is made.
+//
+// With the knob clock=local, the lock reads its machine's clock wherever it would ask the time server. Nothing else
+// changes, so comparing the two shows what the time server is good for. That lock needs neither Environment.TimeServer
+// nor Environment.Dial.
 type GetSet struct {
 	redis impl.Redis
 	time  impl.TimeSource
@@ -45,6 +48,8 @@ func getSetEntry() impl.Entry {
 		Guarantees: impl.Guarantees{Reentrant: true},
 		TimeServer: true,
 		Knobs: []impl.Knob{
+			{Name: impl.ClockKnob, Default: "server", About: "local: read the machine's own clock in place of the time " +
+				"server, and change nothing else"},
 			{Name: "time-timeout", Default: "2s", About: "the timeout of a request to the time server"},
 			{Name: "time-published", Default: "off", About: "on: use the original time client, which keeps one " +
 				"connection and never reconnects; when that closes, it returns the local time once"},
@@ -56,19 +61,14 @@ func getSetEntry() impl.Entry {
 // Deprecated: NewGetSet makes a handle on the published lock, which keeps its bugs for study. Use [New].
 func NewGetSet(env impl.Environment, settings impl.Settings) (*GetSet, error) { //nolint:revive // deprecated
 	entry := getSetEntry()
+	entry.TimeServer = entry.AsksTimeServer(settings.Knobs)
 	if err := checkSettings(entry, env, settings); err != nil {
 		return nil, err
 	}
-	knobs := entry.ReadKnobs(settings)
-	timeout := knobs.Duration("time-timeout", time.Millisecond, time.Hour)
-	published := knobs.Choice("time-published", "on", "off") == "on"
-	if err := knobs.Err(); err != nil {
+	source, err := timeSourceOf(entry, env, settings)
+	if err != nil {
 		return nil, err
 	}
-	source := timeserver.NewClient(timeserver.ClientOptions{
-		Address: env.TimeServer, Dial: env.Dial, Clock: env.Clock, Timeout: timeout,
-		Published: published, Context: env.Context,
-	})
 	return &GetSet{
 		redis: env.Redis, time: source, clock: env.Clock,
 		key: settings.Name, owner: settings.Owner, lease: settings.Lease.Milliseconds(),
@@ -239,7 +239,7 @@ func (l *GetSet) newRecord(ctx context.Context) (string, error) {
 	return newRecord(l.owner, now+l.lease+1).String(), nil
 }
 
-// expired judges a record by the time server's clock.
+// expired judges a record by the lock's source of time.
 func (l *GetSet) expired(ctx context.Context, record Record) (bool, error) {
 	now, err := l.time.Millis(ctx)
 	return err == nil && record.Expires < now, err

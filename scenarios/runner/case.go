@@ -76,6 +76,7 @@ func newCase(setup Setup) (*testCase, error) {
 		c.policy.preliminary, c.policy.afterwards = noExperiments, endThere
 	}
 	c.expectation, _ = setup.Scenario.Expects(setup.Implementation)
+	c.entry.TimeServer = entry.AsksTimeServer(c.expectation.Knobs)
 	if c.eventLimit, err = eventLimit(); err != nil {
 		return nil, err
 	}

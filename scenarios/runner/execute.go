@@ -11,6 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/chance"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -307,6 +308,7 @@ func (r *run) build() {
 	r.recorder.abandoned = map[*sim.Node]*abandonedAcquires{}
 	r.followTraffic()
 	r.followSkips()
+	r.recorder.localClocks = !r.entry.Library && r.expectation.Knobs[impl.ClockKnob] == impl.LocalClock
 	r.backend.build()
 	if s.TimeServer {
 		r.timeServer = &timeService{}

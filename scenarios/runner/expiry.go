@@ -52,5 +52,5 @@ func (s *storedRecord) readClock(record *history.Record, value string, by *clien
 // clientJudges reports whether clients check a value against their own clocks.
 func (s *storedRecord) clientJudges(value string) bool {
 	_, is := bareExpiry(value)
-	return is && !s.opaque && s.recorder.tokens[value] != nil
+	return (is || s.recorder.localClocks) && !s.opaque && s.recorder.tokens[value] != nil
 }

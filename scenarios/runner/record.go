@@ -218,10 +218,15 @@ func (s *storedRecord) decode(value string, ttl time.Duration, by *client) *hist
 	if record := s.decodeExpiry(value, by); record != nil {
 		return record
 	}
-	now := s.judge(value, by).Wall().UnixMilli()
 	if parsed, err := redislock.ParseRecord(value); err == nil && !s.opaque {
-		return &history.Record{Owner: parsed.Owner().String(), Count: parsed.Count, Expires: parsed.Expires, Now: now}
+		if r.localClocks && r.tokens[value] == nil {
+			r.tokens[value] = by
+		}
+		record := &history.Record{Owner: parsed.Owner().String(), Count: parsed.Count, Expires: parsed.Expires}
+		s.readClock(record, value, by)
+		return record
 	}
+	now := s.judge(value, by).Wall().UnixMilli()
 	if r.tokens[value] == nil && by != nil && !s.opaque {
 		r.tokens[value] = by
 	}

@@ -24,13 +24,14 @@ type recorder struct {
 	closed  bool
 	memory  stateKeeper // nil outside an exhaustive search
 
-	lock       string
-	timeServer *sim.Node                 // judges the deadlines of JSON records; nil = redis does
-	clients    map[uint64]*client        // who opened a connection to a Redis machine
-	tokens     map[string]*client        // who put a plain token into the lock's key
-	queued     map[string]*queuedAcquire // by the ID in the queue of a fair lock
-	stored     []*storedRecord           // what the Redis machines have of the lock, in their order
-	majority   *majority                 // what they agree on; nil where there is one
+	lock        string
+	timeServer  *sim.Node                 // judges the deadlines of JSON records; nil = redis does
+	localClocks bool                      // each client judges them by its own clock instead
+	clients     map[uint64]*client        // who opened a connection to a Redis machine
+	tokens      map[string]*client        // who put a plain token into the lock's key
+	queued      map[string]*queuedAcquire // by the ID in the queue of a fair lock
+	stored      []*storedRecord           // what the Redis machines have of the lock, in their order
+	majority    *majority                 // what they agree on; nil where there is one
 	// holds has who believes it holds, until its last unlock has returned.
 	holds    map[*client][]belief
 	signals  []signal // of those holds, while they are open
