@@ -35,7 +35,8 @@ type stepDocument struct {
 	File    string        `json:"file,omitzero"`
 	Line    int           `json:"line,omitzero"`
 
-	Acquired int64 `json:"acquired,omitzero"`
+	Acquired   int64         `json:"acquired,omitzero"`
+	PollsUntil time.Duration `json:"polls_until,omitzero"`
 }
 
 // fileOf omits the directory, so that equal runs give equal bytes on all machines.
@@ -54,7 +55,7 @@ func documentStory(s *story.Story) *storyDocument {
 		d.Steps = append(d.Steps, stepDocument{
 			Time: step.Time, Who: step.Who, Machine: step.Machine, Text: step.Text, Clock: step.Clock, Server: step.Server,
 			Command: step.Command, Reply: step.Reply, Notes: step.Notes, File: fileOf(step.Source), Line: step.Source.Line,
-			Acquired: step.Acquired,
+			Acquired: step.Acquired, PollsUntil: step.PollsUntil,
 		})
 	}
 	return d
@@ -72,7 +73,7 @@ func (d *storyDocument) story() *story.Story {
 		s.Steps = append(s.Steps, story.Step{
 			Number: i + 1, Time: step.Time, Who: step.Who, Machine: step.Machine, Text: step.Text, Clock: step.Clock,
 			Server: step.Server, Command: step.Command, Reply: step.Reply, Notes: step.Notes,
-			Source: story.Source{File: step.File, Line: step.Line}, Acquired: step.Acquired,
+			Source: story.Source{File: step.File, Line: step.Line}, Acquired: step.Acquired, PollsUntil: step.PollsUntil,
 		})
 	}
 	return s

@@ -16,6 +16,8 @@ type Origin struct {
 	Command string
 	// Listing is the page that lists the run; "" = none does.
 	Listing string
+	// Shrunk says that the shrunk run is written into its subdirectory next.
+	Shrunk bool
 }
 
 // addTo completes the page in a draft, once its directory is known.
@@ -25,13 +27,16 @@ func (o Origin) addTo(draft, dir string) error {
 	if filepath.Base(dir) == shrunkFolder && notShrunk == nil {
 		links = append(links, spacetime.Link{Address: "../" + pageFile, Text: "Run before shrinking"})
 	}
+	if o.Shrunk {
+		links = append(links, spacetime.ShrunkLink)
+	}
 	if o.Listing != "" {
 		relative, err := filepath.Rel(dir, o.Listing)
 		if err != nil {
 			return err
 		}
 		address := url.URL{Path: filepath.ToSlash(relative)}
-		links = append(links, spacetime.Link{Address: address.String(), Text: "All results"})
+		links = append(links, spacetime.ListingLink(address.String()))
 	}
 	file := filepath.Join(draft, pageFile)
 	page, err := os.ReadFile(file)

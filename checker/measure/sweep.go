@@ -60,6 +60,8 @@ type Workload struct {
 	// Work and Think list the durations or ranges of the steps inside and outside critical sections.
 	Work  []string `json:"work,omitempty"`
 	Think []string `json:"think,omitempty"`
+	// Delay lists those of the waits before the first acquire of a program that does not repeat.
+	Delay []string `json:"delay,omitempty"`
 	// Timeouts lists those after which a caller gives up an acquire.
 	Timeouts []string `json:"timeouts,omitempty"`
 	// Writes says that holders also write to the protected resource.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -327,7 +328,9 @@ func (h *huntCommand) explain(cmd *cobra.Command, place string, found artifact.F
 	if h.folder != "" {
 		indexed = ""
 	}
-	err := save.WriteRun(folder, run, originOf(h.flags.In, folder, indexed))
+	origin := originOf(h.flags.In, folder, indexed)
+	origin.Shrunk = !h.noShrink
+	err := save.WriteRun(folder, run, origin)
 	if err == nil && h.folder == "" {
 		err = save.Publish(h.runs, place)
 	}
@@ -338,7 +341,14 @@ func (h *huntCommand) explain(cmd *cobra.Command, place string, found artifact.F
 		writeCounterexample(h.flags.In, cmd.OutOrStdout(), run, folder)
 		return cli.Exit(cli.ExitViolation)
 	}
-	return h.shrinking.shrink(cmd, found.Shrink(), folder, filepath.Join(folder, cli.ShrunkFolder), indexed)
+	shrunk := filepath.Join(folder, cli.ShrunkFolder)
+	result := h.shrinking.shrink(cmd, found.Shrink(), folder, shrunk, indexed)
+	_, missing := os.Stat(filepath.Join(shrunk, cli.ReportFile))
+	if missing != nil { // its link would lead nowhere
+		origin.Shrunk = false
+		return cmp.Or(result, save.WriteRun(folder, run, origin))
+	}
+	return result
 }
 
 // writeCounterexample prints a saved run's counterexample and where its files are.

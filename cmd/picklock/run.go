@@ -49,7 +49,8 @@ Regression cases run first: the replay files and scripts below the directory
 
 A failing run ranks its defects, each with a fix, a counterexample and an HTML
 report. A row is one lock in one scenario. The first unexpected violation of up
-to five rows is saved too; --keep saves more.
+to five rows is saved too, and the first seed of some expected bugs; --keep
+saves more.
 
 A --budget that ends before the default seeds makes the result unknown. With
 --in, what is left after them goes to further seeds.

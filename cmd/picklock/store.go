@@ -79,6 +79,7 @@ func (s *store) SaveRuns(ctx context.Context, rows []*campaign.Row) (map[*campai
 	s.rows, s.violations = rows, violations
 	p := save.NewProgress(errOut, "writing directories")
 	latest, written, missed := "", 0, []string(nil)
+	kept := map[string]bool{}
 	keep := func(row *campaign.Row, seed uint64, property checker.Property) *summary.SavedRun {
 		k, err := cli.UntilInterrupted(ctx, func() (*summary.SavedRun, error) { // a long run can take minutes
 			return s.keepRun(cli.RowFolder(s.out, rows, row, seed, ""), row, seed, property)
@@ -87,7 +88,7 @@ func (s *store) SaveRuns(ctx context.Context, rows []*campaign.Row) (map[*campai
 			missed = append(missed, fmt.Sprintf("seed %d of %s could not be saved: %v", seed, row.Implementation, err))
 			return nil
 		}
-		latest = k.Place
+		latest, kept[k.Place] = k.Place, true
 		return k
 	}
 	for _, row := range rows {
@@ -109,6 +110,7 @@ func (s *store) SaveRuns(ctx context.Context, rows []*campaign.Row) (map[*campai
 			p.Show(fmt.Sprintf("%d of %d of %s", i+1, len(seeds), row.Scenario.Name))
 		}
 	}
+	s.saveExpectedBugs(ctx, kept)
 	p.End()
 	for _, text := range missed {
 		fmt.Fprintln(errOut, visible.Line(text))
@@ -147,7 +149,7 @@ func (s *store) keepRun(
 		return nil, err
 	}
 	run := save.RunOf(setup, outcome, property)
-	err = s.write(place, run)
+	err = s.write(place, run, false)
 	if err != nil {
 		return nil, err
 	} else if run.Story == nil && property != "" {
@@ -156,9 +158,12 @@ func (s *store) keepRun(
 	return summary.NewSavedRun(s.out, place, seed, outcome.Plan, run.Story), nil
 }
 
-func (s *store) write(place string, run reports.Run) error {
+// write takes a run whose shrunk form follows, or any other.
+func (s *store) write(place string, run reports.Run, isShrunkNext bool) error {
 	folder := filepath.Join(s.out, place)
-	return save.WriteRun(folder, run, originOf(s.in, folder, s.out))
+	origin := originOf(s.in, folder, s.out)
+	origin.Shrunk = isShrunkNext
+	return save.WriteRun(folder, run, origin)
 }
 
 // SaveCounterexample writes a seed as it was found, unless the row's violation is there already, and the shrunk run
@@ -169,11 +174,11 @@ func (s *store) SaveCounterexample(c *summary.Counterexample, run reports.Run) (
 	if c.Shrunk == nil || suffix != "" || violation == nil || violation.Seed != c.Seed {
 		found := c.Found.Run()
 		found.Rating = run.Rating
-		err = s.write(place, found)
+		err = s.write(place, found, c.Shrunk != nil)
 	}
 	if err == nil && c.Shrunk != nil {
 		place = filepath.Join(place, cli.ShrunkFolder)
-		err = s.write(place, run)
+		err = s.write(place, run, false)
 	}
 	return place, err
 }

@@ -98,3 +98,28 @@ func (b *browser) followResult(result string) {
 		b.t.Errorf("the diagram of %q lacks its messages or holds", result)
 	}
 }
+
+func TestFirstPageOnALaptop(t *testing.T) {
+	p := newProject(t)
+	p.expect(t, "picklock compare none,timeout,long-work --impl zk/fair,zk/fair-repaired --plots=false --seeds 1",
+		"Open the page")
+	address := "file://" + filepath.ToSlash(filepath.Join(p.dir, "picklock-out", "compare", "index.html"))
+	b := newWindow(t)
+	b.visit(address, "#table", 1366, 200)
+	const namesStay = `(document.querySelector("#table tbody tr:nth-child(2)").scrollIntoView(),
+		Math.abs(document.querySelector("#table thead").getBoundingClientRect().top) < 1)`
+	if !eval[bool](b, namesStay) {
+		t.Error("the names of the locks scroll away")
+	}
+	b.visit(address, "#table", 1366, 650)
+	b.openCell("ok")
+	b.do(chromedp.WaitReady(chromedp.CSS(".cell:target")))
+	eval[bool](b, "(history.back(), true)")
+	b.do(chromedp.WaitReady(chromedp.CSS("#table a.ok:focus")))
+
+	cell := eval[string](b, `document.querySelector("#table a.overlap").hash`)
+	b.visit("about:blank", "body", 1366, 650)
+	b.visit(address+cell, ".cell:target", 1366, 650) // as after Back from a counterexample
+	b.press(kb.Escape)
+	b.do(chromedp.WaitReady(chromedp.CSS("#table a.overlap:focus")))
+}

@@ -153,6 +153,9 @@ func (b *browser) linkedFiles(base string) (names []string) {
 		b.t.Errorf("%s has broken figures or links: %q", here, broken)
 	}
 	for _, address := range eval[[]string](b, `[...new Set([...document.links].map(a => a.href.split("#")[0]))]`) {
+		if strings.HasPrefix(address, "data:") {
+			continue
+		}
 		name, isInside := strings.CutPrefix(address, base+"/")
 		if !isInside || !b.exists(address) {
 			b.t.Errorf("%s has a broken link to %s", here, address)
@@ -214,13 +217,47 @@ func (b *browser) checkMark(name string) {
 // Either waiter of this race could be blamed. The server's order decides, and it differs between the seeds.
 func TestLinksOfACampaignAndAHunt(t *testing.T) {
 	p := newProject(t)
-	p.expect(t, "picklock run dead-record --impl redis/getset --seeds 1-5 --out unsaved", "1 passed")
-	b := newWindow(t)
-	b.visit(serve(t, p.dir)+"/unsaved/index.html", ".bugs", 1280, 800)
-	p.expect(t, b.text(".bugs .command"), "Porcupine's page: ")
+	p.expect(t, "picklock run dead-record --impl redis/getset --seeds 1-20 --out r", "1 passed")
 	p.expect(t, "picklock run dead-record --impl redis/getset --seeds 9-9 --keep all --out kept/r", "seed")
-	for _, line := range crawl(t, p.dir, serve(t, p.dir), "index.html") {
+	p.expect(t, "picklock hunt dead-record --impl redis/getset --find R1", "Porcupine's page: ")
+	p.expect(t, "picklock hunt dead-record --impl redis/getset --find R1 --out found", "Porcupine's page: ")
+	const sweep = "picklock sweep dead-record --impl redis/getset --vary latency=1ms,2ms --seeds 1-3 --kind throughput"
+	p.expect(t, sweep, "sweep.html")
+	p.expect(t, sweep+" --out swept", "sweep.html")
+	served := serve(t, p.dir)
+	for _, line := range crawl(t, p.dir, served, "index.html") {
 		p.expect(t, line, "violation reproduced")
+	}
+	for _, out := range []string{"r", "picklock-out"} {
+		dir := filepath.Join(p.dir, out)
+		crawl(t, dir, "file://"+filepath.ToSlash(dir), "index.html")
+	}
+
+	b, files := newWindow(t), "file://"+filepath.ToSlash(p.dir)
+	const hunted, swept = "/picklock-out/dead-record/redis-getset/seed-5/", "/picklock-out/sweep/dead-record/latency/"
+	for _, test := range []struct{ page, link, target string }{
+		{files + "/r/index.html", "seed 5", files + "/r/dead-record/redis-getset/seed-5/report.html"},
+		{files + hunted + "report.html", "Shrunk run", files + hunted + "shrunk/report.html"},
+		{files + swept + "sweep.html", "All results", files + "/picklock-out/index.html"},
+		{files + swept + "sweep.html", "PDF", files + swept + "throughput.pdf"},
+		{served + "/swept/sweep.html", "PNG", served + "/swept/throughput.png"},
+		{served + "/swept/sweep.html", "All results", served + "/index.html"},
+		{served + "/r/index.html", "All results", served + "/index.html"},
+		{served + "/found/", "All results", served + "/index.html"},
+		{served + "/found/", "Run before shrinking", served + "/found/report.html"},
+		{served + "/", "Campaign of redis/getset in dead-record", served + "/kept/r/index.html"},
+	} {
+		b.visit(test.page, "body", 1280, 800)
+		target := eval[string](b, fmt.Sprintf(`[...document.links].find(a => a.textContent === %q)?.href ?? ""`, test.link))
+		if target != test.target {
+			t.Errorf("%q on %s leads to %q, want %s", test.link, test.page, target, test.target)
+		}
+	}
+	for page, want := range map[string]string{"/": "in r/ ● as expected", "/r/index.html": " of 20"} {
+		b.visit(served+page, "main", 1280, 800)
+		if text := b.text("main"); !strings.Contains(text, want) {
+			t.Errorf("%s does not say %q: %s", page, want, text)
+		}
 	}
 }
 

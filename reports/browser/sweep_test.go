@@ -46,7 +46,7 @@ func sweepPage(t *testing.T) (path string, figures []chart.NamedFigure) {
 		figures = append(figures, chart.NamedFigure{Name: kind, Figure: figure})
 	}
 	var page strings.Builder
-	if err := totals.WritePage(&page, figures); err != nil {
+	if err := totals.WritePage(&page, figures, ""); err != nil {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()

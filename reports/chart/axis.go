@@ -17,6 +17,7 @@ import (
 
 // axis is one direction of a chart.
 type axis struct {
+	seconds bool // its values are durations
 	// ordinal says that the values stand at equal distances, and that the places between them mean nothing.
 	ordinal bool
 

@@ -51,7 +51,7 @@ func FuzzReadSweep(f *testing.F) {
 				figures = append(figures, NamedFigure{kind, figure})
 			}
 		}
-		if err := totals.WritePage(io.Discard, figures); err != nil {
+		if err := totals.WritePage(io.Discard, figures, ""); err != nil {
 			t.Error(err)
 		}
 	})
@@ -65,7 +65,7 @@ func TestPageKeepsLabelsAsText(t *testing.T) {
 		t.Fatal(err)
 	}
 	var page strings.Builder
-	if err := totals.WritePage(&page, []NamedFigure{{"requests", figure}}); err != nil {
+	if err := totals.WritePage(&page, []NamedFigure{{"requests", figure}}, ""); err != nil {
 		t.Fatal(err)
 	}
 	if strings.Contains(page.String(), "<script>") || !strings.Contains(page.String(), "<td>&lt;script&gt;</td>") {

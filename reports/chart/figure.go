@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"cmp"
 	"image/color"
 	"image/png"
 	"io"
@@ -21,7 +22,6 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/vgimg"
 	"gonum.org/v1/plot/vg/vgpdf"
-	"gonum.org/v1/plot/vg/vgsvg"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/table"
@@ -67,6 +67,11 @@ type Figure struct {
 	flaws   string     // where a lock did not work; every form shows it too
 	rows    [][]string // of the CSV, the names of the columns first
 
+	// printed replaces the figure in a publication, whose reader has neither the code nor the runs; nil = it is the same.
+	printed *Figure
+	// onScreen ends the caption for somebody who has them.
+	onScreen string
+
 	// heading and remarks are the title and the caption without what a sweep's page says once for all its figures.
 	heading, remarks string
 
@@ -86,33 +91,20 @@ type diagram interface {
 // ForPaper returns the figure as it stands in a publication: so wide, with type of at least 7 pt. It has no caption,
 // since the publication has one, and no title unless there is one.
 func (f *Figure) ForPaper(width vg.Length, title string) *Figure {
-	printed := *f
+	printed := *cmp.Or(f.printed, f)
 	printed.paper, printed.title, printed.caption = width, title, ""
 	return &printed
 }
 
 // Caption is what a publication has to say of the figure.
 func (f *Figure) Caption() string {
+	f = cmp.Or(f.printed, f)
 	warnings := strings.TrimSpace(f.warning + " " + f.flaws)
 	return strings.TrimSpace(f.title+". "+warnings) + " " + f.caption
 }
 
 // CaptionWithMethod also says how the numbers came about.
 func (f *Figure) CaptionWithMethod() string { return strings.TrimSpace(f.Caption() + " " + f.method) }
-
-// WriteSVG writes the figure as SVG. Equal figures give equal bytes.
-func (f *Figure) WriteSVG(w io.Writer) error {
-	canvas := vgsvg.New(f.size())
-	f.draw(canvas)
-	var svg strings.Builder
-	if _, err := canvas.WriteTo(&svg); err != nil {
-		return err
-	}
-	// The font is not embedded, so name those with the same metrics for systems that lack it.
-	const family = `style="font-family:Liberation Sans`
-	_, err := strings.NewReplacer(family, family+",Arial,Helvetica,sans-serif").WriteString(w, svg.String())
-	return err
-}
 
 // WritePDF writes the figure as PDF. Equal figures give equal bytes.
 func (f *Figure) WritePDF(w io.Writer) error {
@@ -308,7 +300,7 @@ func (f *Figure) lines() (lines []textLine) {
 	if f.notesMoved {
 		return nil
 	}
-	below := textLine{f.caption + f.unlabelled(), grey}
+	below := textLine{strings.TrimSpace(f.caption+f.onScreen) + f.unlabelled(), grey}
 	if f.paper > 0 {
 		below.text = f.note + f.unlabelled()
 	}

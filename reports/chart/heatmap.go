@@ -122,9 +122,10 @@ func (h heat) draw(s *sweepGrid, scale *colorBar) *Figure {
 	}
 	lock := s.Label(s.first.Lock, s.first.Lock)
 	scale.name = lock + ": " + h.title
+	columns, _ := s.shownValues()
 	f := &Figure{
 		title: scale.name, scale: scale, caption: h.note(s) + "Scenario " + s.first.Scenario + ".",
-		x: ordinalAxis(s.valueLabels(s.first.Quantity, s.values)), y: ordinalAxis(s.valueLabels(second, rows)),
+		x: ordinalAxis(columns), y: ordinalAxis(s.valueLabels(second, rows)),
 		rows: [][]string{append(
 			[]string{"implementation", s.first.Quantity, second, h.kind.Column, "ci_low", "ci_high", "runs"},
 			sweep.VariedColumns...)},

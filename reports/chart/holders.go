@@ -76,14 +76,17 @@ var nobodyHolds = map[string]string{
 }
 
 // holdWords say what it is to hold.
-type holdWords struct{ title, one, several string }
+type holdWords struct {
+	title, one, several string
+	end                 string // "" = it depends on how a hold ends
+}
 
 var (
-	beliefs = holdWords{"Holders of ", "client holds the lock", "holds overlap"}
+	beliefs = holdWords{"Holders of ", "client holds the lock", "holds overlap", ""}
 	// grants are those of a history that only has what the server saw.
-	grants = holdWords{"Server-side grants of ", "granted and not released", "grants overlap"}
+	grants = holdWords{"Server-side grants of ", "granted and not released", "grants overlap", ""}
 	// works are those of a job, which may work without the lock.
-	works = holdWords{"Work of ", "does the work", "work overlaps"}
+	works = holdWords{"Work of ", "does the work", "work overlaps", "its work ends"}
 )
 
 func wordsOf(h *history.Header) holdWords {

@@ -98,7 +98,16 @@ func DrawPlot(kind string, samples ...Sample) (*Figure, error) {
 }
 
 // tell adds to the caption which runs are shown.
-func (f *Figure) tell(t stats.Tally) { f.caption = strings.TrimSpace(f.caption + " " + t.String()) }
+func (f *Figure) tell(t stats.Tally) {
+	caption := f.caption
+	f.caption, f.onScreen = strings.TrimSpace(caption+" "+t.Counts()+"."), " Configuration "+t.Configuration+"."
+	if t.Runs == 1 { // a reader needs no count of one run, and cannot use its seed
+		f.caption, f.onScreen = caption, " "+t.String()
+	}
+	if f.printed != nil {
+		f.printed.tell(t)
+	}
+}
 
 // ofOneRun makes a kind of plot of what draws one run.
 func ofOneRun(draw func(Sample) (*Figure, error)) func([]Sample) (*Figure, error) {

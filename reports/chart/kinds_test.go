@@ -171,7 +171,7 @@ func TestEachPlotNamesItsRuns(t *testing.T) {
 			continue
 		}
 		want := fmt.Sprintf("Seed %d, 1 run, 1 with a violation of any property; configuration ", s.Header.Seed)
-		if !strings.Contains(f.caption, want) {
+		if !strings.Contains(f.caption+f.onScreen, want) || strings.Contains(f.Caption(), "onfiguration") {
 			t.Errorf("%s: the caption %q does not say %q", kind, f.caption, want)
 		}
 	}

@@ -25,7 +25,7 @@ func (s *sweepGrid) addPredictions(l *lines) {
 		}
 		for _, besides := range s.Distinct(func(c *sweep.Cell) string { return c.Besides }) {
 			at := p.Along(besides)
-			drawn.lines = append(drawn.lines, s.sampled(at, l.places))
+			drawn.lines = append(drawn.lines, s.sampled(at, l))
 			for _, v := range s.values {
 				name := strings.TrimSuffix(drawn.name+", "+s.BesidesLabel(besides), ", ")
 				value := decimalsOf(at(sweep.NumberOf(v.text)))[0]
@@ -37,7 +37,8 @@ func (s *sweepGrid) addPredictions(l *lines) {
 }
 
 // sampled evaluates a function at the values of the quantity, and between them.
-func (s *sweepGrid) sampled(at func(float64) float64, places []float64) (points plotter.XYs) {
+func (s *sweepGrid) sampled(at func(float64) float64, l *lines) (points plotter.XYs) {
+	places := l.places
 	const samplesPerInterval = 16
 	for i := range (len(places)-1)*samplesPerInterval + 1 {
 		left := i / samplesPerInterval
@@ -45,7 +46,11 @@ func (s *sweepGrid) sampled(at func(float64) float64, places []float64) (points 
 		part := float64(i%samplesPerInterval) / samplesPerInterval
 		between := func(from, to float64) float64 { return from + float64(part*(to-from)) }
 		x := between(sweep.NumberOf(s.values[left].text), sweep.NumberOf(s.values[right].text))
-		points = append(points, plotter.XY{X: between(places[left], places[right]), Y: at(x)})
+		place := between(places[left], places[right])
+		if s.Axis != nil && !l.x.ordinal { // the formula of the axis need not be linear
+			place = min(max(float64(s.Axis.Place(x)), min(places[left], places[right])), max(places[left], places[right]))
+		}
+		points = append(points, plotter.XY{X: place, Y: at(x)})
 	}
 	return points
 }

@@ -31,22 +31,23 @@ func ParseScale(text string) (Scale, error) {
 // exponential over a logarithmic axis, and like saturation on one. Only a share, which cannot grow, stays linear,
 // and so does a measure that hardly grows.
 func (s *sweepGrid) scales(k *sweepKind, values []float64) (x, y Scale) {
-	logX, logY := suitsLogarithm(s.values), !slices.ContainsFunc(values, func(v float64) bool { return v <= 0 })
+	_, shown, _ := s.risingValues()
+	logX, logY := suitsLogarithm(shown), !slices.ContainsFunc(values, func(v float64) bool { return v <= 0 })
 	switch both := cmp.Or(s.XScale, s.YScale); {
-	case k.share && both == "" && inEqualSteps(s.values):
+	case k.share && both == "" && inEqualSteps(shown):
 		x, y = Linear, Linear
 	case k.share:
 		y = Linear
 	case k.Name == sweep.Holders && both == "": // they are few
 		y = Linear
-		if spreadEvenly(s.values) {
+		if spreadEvenly(shown) {
 			x = Linear
 		}
 	case both == "" && logX && logY && isNarrow(values):
 		x, y = Logarithmic, Linear
 	case both != Linear && logX && logY:
 		x, y = Logarithmic, Logarithmic
-	case both == Linear || logX || spreadEvenly(s.values):
+	case both == Linear || logX || spreadEvenly(shown):
 		x, y = Linear, Linear
 	}
 	if y = cmp.Or(s.YScale, y); !logY {

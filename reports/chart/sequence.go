@@ -33,13 +33,14 @@ var (
 // the servers' on the right, so that no text crosses a lifeline even in one column of a paper.
 type sequence struct {
 	story            *story.Story
+	steps            []sequenceStep
 	clients, servers []string
 	holds            []sequenceHold
 	words            holdWords
 }
 
-// sequenceHold is a hold between two rows: it begins above the step from, or in it if that step acquires, and ends
-// above the step to. The row after the last step is that of the violation.
+// sequenceHold is a hold between two rows. It begins above the row from, or in it if that row acquires. It ends in the
+// row to, or if it goes on, below all rows. The row after the last step is that of the violation.
 type sequenceHold struct {
 	client, from, to int
 	acquires         bool
@@ -58,20 +59,51 @@ func sequencePlot(sample Sample) (*Figure, error) {
 		return nil, fmt.Errorf("the counterexample has more than %d steps", mostSequenceSteps)
 	}
 	lock := chronicle.Of(sample.Unexcused(), chronicle.LockOf(sample.Timeline, told.Violation))
-	s := &sequence{story: told, words: wordsOf(&sample.Header)}
-	s.findLanes(lock)
-	s.findHolds(lock)
-	f := &Figure{
-		title: "Counterexample" + ofRun(&sample.Header), diagram: s, series: s.legend(), rows: s.table(),
-		caption: "Steps are in the order of execution; vertical distance is not time.",
+	draw := func(told *story.Story, blamed string) *Figure {
+		s := newSequence(told, lock, wordsOf(&sample.Header))
+		f := &Figure{
+			title: "Counterexample" + ofRun(&sample.Header), diagram: s, series: s.legend(blamed), rows: s.table(),
+			caption: "Steps are in the order of execution; vertical distance is not time. " +
+				"Only requests to the servers that keep the lock are drawn.",
+		}
+		if told.Omitted > 0 {
+			f.caption += " Omitted: " + quantity.Plural(told.Omitted, "step") + "."
+		}
+		if told.Conclusion != "" {
+			f.caption += " Cause: " + s.renumbered(told.Conclusion) + "."
+		}
+		return f
 	}
-	if told.Omitted > 0 {
-		f.caption += " Omitted: " + quantity.Plural(told.Omitted, "step") + "."
-	}
-	if told.Conclusion != "" {
-		f.caption += " Cause: " + told.Conclusion + "."
-	}
+	f := draw(told, "sent from "+told.Source.String())
+	f.printed = draw(withoutSourceLines(*told), "request at fault")
 	return f, nil
+}
+
+func newSequence(told *story.Story, lock *chronicle.Lock, words holdWords) *sequence {
+	s := &sequence{story: told, steps: joinPolling(told.Steps), words: words}
+	s.findLanes(lock)
+	first, last := told.Steps[0].Time, max(told.Violation.From, told.Steps[len(told.Steps)-1].Time)
+	holds := slices.DeleteFunc(slices.Clone(lock.Holds), func(hold checker.Claim) bool {
+		return !slices.Contains(s.clients, lock.Machine(hold.Process)) || hold.End < first || hold.Start > last
+	})
+	holds = slices.DeleteFunc(holds, s.isBetweenSteps)
+	for _, hold := range holds {
+		s.markEnd(lock, hold)
+	}
+	for i := range s.steps {
+		s.steps[i].Number = i + 1
+	}
+	for _, hold := range holds {
+		s.addHold(lock, hold)
+	}
+	return s
+}
+
+// isBetweenSteps reports whether a hold was omitted from the counterexample: no step is its grant, or lies within it.
+func (s *sequence) isBetweenSteps(hold checker.Claim) bool {
+	return !s.reachesViolation(hold) && !slices.ContainsFunc(s.steps, func(step sequenceStep) bool {
+		return step.Acquired == hold.Acquire || hold.Start < step.Time && step.Time <= hold.End
+	})
 }
 
 // machineOf is the lane of a step. One without a lane, such as the test's, stands alone.
@@ -109,40 +141,27 @@ func (s *sequence) serverLane(step *story.Step) int {
 	return slices.Index(s.servers, step.Server)
 }
 
-func (s *sequence) findHolds(lock *chronicle.Lock) {
-	steps, v := s.story.Steps, s.story.Violation
-	for _, hold := range lock.Holds {
-		client := slices.Index(s.clients, lock.Machine(hold.Process))
-		if client < 0 || hold.End < steps[0].Time || hold.Start > max(v.From, steps[len(steps)-1].Time) {
-			continue
-		}
-		h := sequenceHold{client: client, end: hold.End}
-		for _, step := range steps {
-			if step.Time <= hold.Start {
-				h.from++
-			}
-			if step.Time <= hold.End {
-				h.to++
-			}
-		}
-		if h.to == len(steps) && hold.Start <= v.From && v.From < hold.End {
-			h.to++
-		}
-		if step := s.acquiringStep(hold); step >= 0 {
-			h.from, h.acquires = step, true
-		}
-		if h.from < h.to {
-			s.holds = append(s.holds, h)
-		}
+func (s *sequence) addHold(lock *chronicle.Lock, hold checker.Claim) {
+	h := sequenceHold{client: slices.Index(s.clients, lock.Machine(hold.Process)), end: hold.End}
+	h.to = slices.IndexFunc(s.steps, func(step sequenceStep) bool { return step.ends == hold.Acquire })
+	if h.to < 0 {
+		h.to = len(s.steps) + 1
 	}
+	for h.from < min(h.to, len(s.steps)) && s.steps[h.from].Time <= hold.Start {
+		h.from++
+	}
+	if step := s.acquiringStep(hold); step >= 0 {
+		h.from, h.acquires = step, true
+	}
+	s.holds = append(s.holds, h)
 }
 
 // acquiringStep finds the step at which the bar of a hold begins; negative if there is none. A request is shown with
 // its reply, which arrives later. If another hold ended in between, a bar from that step would suggest an overlap.
 func (s *sequence) acquiringStep(hold checker.Claim) int {
-	step := slices.IndexFunc(s.story.Steps, func(step story.Step) bool { return step.Acquired == hold.Acquire })
+	step := slices.IndexFunc(s.steps, func(step sequenceStep) bool { return step.Acquired == hold.Acquire })
 	if step < 0 || hold.Acquire == 0 || slices.ContainsFunc(s.holds, func(earlier sequenceHold) bool {
-		return earlier.to > step && s.story.Steps[step].Time < earlier.end && earlier.end <= hold.Start
+		return earlier.to > step && s.steps[step].Time < earlier.end && earlier.end <= hold.Start
 	}) {
 		return -1
 	}
@@ -155,10 +174,11 @@ func (s *sequence) cites(step *story.Step) bool {
 		step.Source.String() == s.story.Source.String()
 }
 
-func (s *sequence) legend() (all []series) {
-	for i := range s.story.Steps {
-		if step := &s.story.Steps[i]; s.cites(step) {
-			all = append(all, series{name: "sent from " + step.Source.String(), line: citedArrow})
+// legend calls the requests that the cause cites blamed.
+func (s *sequence) legend(blamed string) (all []series) {
+	for i := range s.steps {
+		if step := &s.steps[i].Step; s.cites(step) {
+			all = append(all, series{name: blamed, line: citedArrow})
 		} else if step.Command != "" {
 			all = slices.Insert(all, 0, series{name: "request", line: requestArrow}, series{name: "reply", line: replyArrow})
 		}
@@ -170,19 +190,22 @@ func (s *sequence) legend() (all []series) {
 }
 
 func (s *sequence) table() [][]string {
-	rows := [][]string{{"step", "time_s", "machine", "server", "request", "reply", "text"}}
-	for i := range s.story.Steps {
-		step := &s.story.Steps[i]
+	rows := [][]string{{"step", "time_s", "machine", "server", "request", "reply", "text", "counterexample_steps"}}
+	for i := range s.steps {
+		step := &s.steps[i]
 		rows = append(rows, []string{
-			strconv.Itoa(step.Number), wording.Seconds(int64(step.Time)), machineOf(step), step.Server, step.Command, step.Reply,
-			step.Text,
+			strconv.Itoa(step.Number), wording.Seconds(int64(step.Time)), machineOf(&step.Step), step.Server, step.Command,
+			step.Reply, step.Text, strings.Trim(fmt.Sprint(step.shows), "[]"),
 		})
 	}
 	return rows
 }
 
 // remark is what is said of a step beside its request and reply, or all of a step that is no request.
-func (s *sequence) remark(step *story.Step) string {
+func (s *sequence) remark(step *sequenceStep) string {
+	if step.pollers != nil {
+		return step.Who + " " + step.Text
+	}
 	parts := []string{step.Notes, step.Clock}
 	if step.Command == "" {
 		parts[0] = step.Who + ": " + step.Text

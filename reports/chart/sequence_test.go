@@ -73,7 +73,7 @@ func TestSequence(t *testing.T) {
 	diagram := f.diagram.(*sequence)
 	var holders []string
 	for _, h := range diagram.holds {
-		if h.to > len(s.Story.Steps) {
+		if h.to > len(diagram.steps) {
 			holders = append(holders, diagram.clients[h.client])
 		}
 	}
@@ -112,7 +112,7 @@ func TestHoldBeginsAtTheStepThatAcquires(t *testing.T) {
 		return steps
 	}
 	var acquiring []int
-	for i, step := range s.Story.Steps {
+	for i, step := range joinedSteps(t, s) {
 		if strings.Contains(step.Text, "acquired") {
 			acquiring = append(acquiring, i)
 		}
@@ -125,7 +125,7 @@ func TestHoldBeginsAtTheStepThatAcquires(t *testing.T) {
 // A hold that ends while the reply to the next holder travels does not overlap that holder's.
 func TestBarsOverlapOnlyIfHoldsDo(t *testing.T) {
 	s := &sequence{
-		story: &story.Story{Steps: []story.Step{{Time: 1}, {Time: 10, Acquired: 7}, {Time: 20}}},
+		steps: joinPolling([]story.Step{{Time: 1}, {Time: 10, Acquired: 7}, {Time: 20}}),
 		holds: []sequenceHold{{from: 0, to: 2, end: 11}},
 	}
 	if step := s.acquiringStep(checker.Claim{Acquire: 7, Start: 12}); step >= 0 {
@@ -134,5 +134,61 @@ func TestBarsOverlapOnlyIfHoldsDo(t *testing.T) {
 	s.holds[0].end = 13
 	if step := s.acquiringStep(checker.Claim{Acquire: 7, Start: 12}); step != 1 {
 		t.Errorf("the bar of an overlapping hold begins at step %d", step)
+	}
+}
+
+func joinedSteps(t *testing.T, s Sample) []sequenceStep {
+	t.Helper()
+	f, err := DrawPlot(sequenceKind, s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return f.diagram.(*sequence).steps
+}
+
+func TestRaceIsReadyForPrint(t *testing.T) {
+	joined := 0
+	for seed := range uint64(20) {
+		s, raced := getSetRace(t, seed+1)
+		if !raced {
+			continue
+		}
+		f, _ := DrawPlot(sequenceKind, s)
+		printed := f.ForPaper(85*vg.Millimeter, "")
+		var svg strings.Builder
+		if err := printed.WriteSVG(&svg); err != nil || strings.Contains(svg.String()+f.Caption(), ".go:") {
+			t.Errorf("seed %d: the figure or its caption has a source line: %v", seed+1, err)
+		}
+		diagram := printed.diagram.(*sequence)
+		var shown []int
+		for i, step := range diagram.steps {
+			shown, joined = append(shown, step.shows...), joined+len(step.pollers)
+			if i > 0 && step.PollsUntil > 0 && diagram.steps[i-1].PollsUntil > 0 {
+				t.Errorf("seed %d: the rows %d and %d both poll", seed+1, i, i+1)
+			}
+		}
+		if len(shown) != len(s.Story.Steps) || !slices.IsSorted(shown) {
+			t.Errorf("seed %d: the rows show the steps %v", seed+1, shown)
+		}
+		for _, h := range diagram.holds {
+			if h.to > len(diagram.steps) {
+				continue
+			}
+			if end := diagram.steps[h.to]; end.Time != h.end || machineOf(&end.Step) != diagram.clients[h.client] {
+				t.Errorf("seed %d: a hold that ends at %v ends at the row %q", seed+1, h.end, end.Text)
+			}
+		}
+	}
+	if joined == 0 {
+		t.Error("no seed had polling to join")
+	}
+}
+
+func TestCauseCitesTheRowsOfTheDiagram(t *testing.T) {
+	s := &sequence{steps: joinPolling([]story.Step{
+		{Number: 1}, {Number: 2, PollsUntil: 1}, {Number: 3, PollsUntil: 1}, {Number: 4}, {Number: 5},
+	})}
+	if got := s.renumbered("c4 waits 5 s (steps 1, 4 and 5)"); got != "c4 waits 5 s (steps 1, 3 and 4)" {
+		t.Error(got)
 	}
 }

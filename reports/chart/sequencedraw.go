@@ -13,7 +13,6 @@ import (
 
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
-	"github.com/picklock-dev/picklock/reports/story"
 )
 
 // The measures of a sequence diagram.
@@ -42,6 +41,8 @@ type sequenceLayout struct {
 type sequenceRow struct {
 	top                    vg.Length
 	request, reply, remark []string
+	// aside is a remark that is short enough to stand in the line of the reply.
+	aside string
 }
 
 func widest(names []string) (width vg.Length) {
@@ -58,7 +59,7 @@ func bold(size vg.Length) text.Style {
 }
 
 func (s *sequence) layout(width vg.Length) *sequenceLayout {
-	steps := s.story.Steps
+	steps := s.steps
 	l := &sequenceLayout{
 		timeRight: numberWidth + sequenceGap + style(smallSize).Width(quantity.Decimal(steps[len(steps)-1].Time, 3)),
 		clientGap: min(widest(s.clients)+sequenceGap, width/4/vg.Length(max(len(s.clients), 1))),
@@ -89,7 +90,12 @@ func (s *sequence) layout(width vg.Length) *sequenceLayout {
 			arrowRoom*vg.Length(min(len(row.request), 1)+min(len(row.reply), 1))
 	}
 	for i := range steps {
-		add(sequenceRow{request: wrap(steps[i].Command), reply: wrap(steps[i].Reply), remark: wrap(s.remark(&steps[i]))})
+		row := sequenceRow{request: wrap(steps[i].Command), reply: wrap(steps[i].Reply), remark: wrap(s.remark(&steps[i]))}
+		if len(row.reply) == 1 && len(row.remark) == 1 && s.serverLane(&steps[i].Step) >= 0 &&
+			style(smallSize).Width(row.reply[0]+row.remark[0])+4*sequenceGap <= l.textRight-l.textLeft {
+			row.aside, row.remark = row.remark[0], nil
+		}
+		add(row)
 	}
 	add(sequenceRow{remark: wrap(s.story.Headline)})
 	l.bottom += sequenceGap
@@ -103,7 +109,7 @@ func (l *sequenceLayout) extent(h sequenceHold) (top, bottom vg.Length) {
 		top += sequenceLine*vg.Length(len(row.request)+len(row.reply)) + arrowRoom
 	}
 	if h.to < len(l.rows) {
-		bottom = l.rows[h.to].top
+		bottom = l.rows[h.to].top + sequenceGap + sequenceLine/2
 	}
 	return top, bottom
 }
@@ -160,8 +166,8 @@ func (s *sequence) draw(c draw.Canvas) {
 		x := p.clientX[h.client]
 		p.fill(clients[clientColor(s.clients[h.client], h.client)], x-holdWidth/2, x+holdWidth/2, top, bottom)
 	}
-	for i := range s.story.Steps {
-		s.drawStep(p, &s.story.Steps[i], p.rows[i])
+	for i := range s.steps {
+		s.drawStep(p, &s.steps[i], p.rows[i])
 	}
 	p.write(style(smallSize), p.textLeft, violation.top+sequenceGap+1, violation.remark...)
 }
@@ -185,34 +191,39 @@ func (s *sequence) drawLanes(p *sequencePen) {
 	p.write(heading, p.timeRight, 0, "time (s)")
 }
 
-func (s *sequence) drawStep(p *sequencePen, step *story.Step, row sequenceRow) {
+func (s *sequence) drawStep(p *sequencePen, step *sequenceStep, row sequenceRow) {
 	down := row.top + sequenceGap
 	number, time := bold(smallSize), style(smallSize)
 	number.XAlign, time.XAlign = text.XRight, text.XRight
 	p.write(number, numberWidth-1, down, strconv.Itoa(step.Number))
 	p.write(time, p.timeRight, down, quantity.Decimal(step.Time, 3))
-	client, server := slices.Index(s.clients, machineOf(step)), s.serverLane(step)
+	client, server := slices.Index(s.clients, machineOf(&step.Step)), s.serverLane(&step.Step)
 	remark := style(smallSize)
 	if step.Command == "" || server < 0 {
-		if client >= 0 {
-			dot := p.at(p.clientX[client], down+sequenceLine/2)
-			p.c.DrawGlyph(circle(color.White, 3.2), dot)
-			p.c.DrawGlyph(circle(black, 2.2), dot)
+		for lane, machine := range s.clients {
+			if lane == client || slices.Contains(step.pollers, machine) {
+				dot := p.at(p.clientX[lane], down+sequenceLine/2)
+				p.c.DrawGlyph(circle(color.White, 3.2), dot)
+				p.c.DrawGlyph(circle(black, 2.2), dot)
+			}
 		}
 		p.write(remark, p.textLeft, down, slices.Concat(row.request, row.reply, row.remark)...)
 		return
 	}
 	from, to, arrow, label := p.clientX[client], p.serverX[server], requestArrow, style(smallSize)
-	if s.cites(step) {
+	if s.cites(&step.Step) {
 		arrow, label.Color = citedArrow, vermillion
 	}
 	down = p.write(label, p.textLeft, down, row.request...) + arrowRoom
 	p.arrow(arrow, from, to, down-0.5)
+	remark.Color = grey
+	if row.aside != "" {
+		p.write(remark, p.textLeft, down, row.aside)
+	}
 	if len(row.reply) > 0 {
 		label.Color, label.XAlign = black, text.XRight
 		down = p.write(label, p.textRight, down, row.reply...) + arrowRoom
 		p.arrow(replyArrow, to, from, down-0.5)
 	}
-	remark.Color = grey
 	p.write(remark, p.textLeft, down, row.remark...)
 }

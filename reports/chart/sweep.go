@@ -48,7 +48,7 @@ func (s Sweep) of(t *sweep.Totals) Sweep {
 const anOverlap = "an overlap"
 
 func waitAxis(name string) axis {
-	return axis{label: name, ticks: logarithmicTicks(wording.Duration), logarithmic: true}
+	return axis{label: name, ticks: logarithmicTicks(wording.Duration), logarithmic: true, seconds: true}
 }
 
 var medianAxis, tailAxis = waitAxis("median wait"), waitAxis("99th percentile of wait")
@@ -97,7 +97,7 @@ var sweepKinds = []sweepKind{
 	{Metric: sweep.MetricNamed(sweep.Violated), share: true, draw: violatedShare},
 	{
 		Metric: sweep.MetricNamed(sweep.Overlap), title: "Duration of overlaps", having: anOverlap,
-		y:    axis{label: "longest overlap", ticks: logarithmicTicks(wording.Duration), logarithmic: true},
+		y:    waitAxis("longest overlap"),
 		note: "The longest overlap of each run that has one, even in a warm-up. ",
 	},
 	{
@@ -135,6 +135,8 @@ func (k *sweepKind) valueText(value float64) string {
 	switch {
 	case k.Quantile > 0:
 		return wording.Duration(stats.Round(value, 2))
+	case k.y.seconds:
+		return wording.Duration(stats.Round(value, 3))
 	case k.y.percent:
 		return shareText(value)
 	}

@@ -2,9 +2,14 @@ package chart
 
 import (
 	"math"
+	"slices"
+	"strconv"
 	"strings"
 
 	"gonum.org/v1/plot"
+
+	"github.com/picklock-dev/picklock/reports/stats"
+	"github.com/picklock-dev/picklock/reports/sweep"
 )
 
 type sweepValue struct {
@@ -89,4 +94,38 @@ func ticksAt(places []float64, labels []string) (ticks plot.ConstantTicks) {
 // valueLabels words an axis with these values of a quantity.
 func (s Sweep) valueLabels(quantity string, values []sweepValue) valueLabels {
 	return labelsOf(s.QuantityLabel(quantity), quantity, values)
+}
+
+// shownValues are the values of the quantity, or those of the user's formula of it. They are in the order of s.values.
+func (s *sweepGrid) shownValues() (valueLabels, []sweepValue) {
+	if s.Axis == nil {
+		return s.valueLabels(s.first.Quantity, s.values), s.values
+	}
+	labels, shown := valueLabels{name: s.Axis.Label}, make([]sweepValue, len(s.values))
+	for i, v := range s.values {
+		x := sweep.NumberOf(v.text)
+		shown[i] = sweepValue{strconv.FormatFloat(stats.Round(s.Axis.At(x), 4), 'f', -1, 64), s.Axis.Place(x)}
+		labels.ticks = append(labels.ticks, shown[i].text)
+	}
+	return labels, shown
+}
+
+// risingValues is shownValues in the order of the axis, which a falling formula reverses.
+func (s *sweepGrid) risingValues() (labels valueLabels, values []sweepValue, reversed bool) {
+	labels, values = s.shownValues()
+	if reversed = values[0].number > values[len(values)-1].number; reversed {
+		slices.Reverse(labels.ticks)
+		slices.Reverse(values)
+	}
+	return labels, values, reversed
+}
+
+// horizontalAxis returns the axis of the first quantity, and the place of each of s.values.
+func (s *sweepGrid) horizontalAxis(scale Scale) (axis, []float64) {
+	labels, values, reversed := s.risingValues()
+	x, places := quantityAxis(labels, values, scale)
+	if reversed {
+		slices.Reverse(places)
+	}
+	return x, places
 }

@@ -26,7 +26,7 @@ const (
 	realNote  = " Hollow marks are one run each on a real server; one that was moved aside is tied to its place."
 )
 
-const apartNote = " If only some runs were stuck, they stand apart and the line joins the others."
+const apartNote = " If only some runs of a setting were stuck, they stand apart and the line joins the others."
 
 // The legend's entries for marks that any line can have.
 var (
@@ -51,6 +51,7 @@ type lines struct {
 	bars, cut      int       // error bars, and their ends that are not drawn
 	lack           string    // see lackOfIntervals
 	places         []float64 // of the quantity's values; nil if the horizontal axis shows a measure
+	quantity       string    // stands before its values in the legend, if the axis shows a formula of it
 	refusedLog     bool      // a logarithmic scale was chosen, and cannot show the values
 }
 
@@ -98,9 +99,12 @@ func (s *sweepGrid) newLines(k *sweepKind, title string, x, y axis, columns ...s
 // overQuantity begins a chart over the quantity that was varied, and returns the places of its values.
 func (s *sweepGrid) overQuantity(k *sweepKind, title string, y axis, measured []float64) (*lines, []float64) {
 	xScale, yScale := s.scales(k, measured)
-	x, places := quantityAxis(s.valueLabels(s.first.Quantity, s.values), s.values, xScale)
+	x, places := s.horizontalAxis(xScale)
 	l := s.newLines(k, title, x, y.on(yScale), k.Column, "least", "greatest", "ci_low", "ci_high")
 	l.places = places
+	if s.Axis != nil {
+		l.quantity = s.QuantityLabel(s.first.Quantity) + " = "
+	}
 	l.refusedLog = s.XScale == Logarithmic && !l.x.logarithmic || s.YScale == Logarithmic && !l.y.logarithmic
 	return l, places
 }
@@ -310,11 +314,11 @@ func (l *lines) legendName(line sweepLine, name string, points []point) string {
 		}
 	}
 	if len(starved) > 0 {
-		name += " (a client " + starvedWords + " at " + strings.Join(starved, ", ") + ")"
+		name += " (a client " + starvedWords + " at " + l.quantity + strings.Join(starved, ", ") + ")"
 	}
 	switch {
 	case len(values) > 0:
-		return fmt.Sprintf("%s (no value at %s: %s)", name, strings.Join(values, ", "),
+		return fmt.Sprintf("%s (no value at %s: %s)", name, l.quantity+strings.Join(values, ", "),
 			sweep.FlawWords(l.kind.FlawsOf(unmarked...)))
 	case len(points) > 0, len(starved) > 0:
 		return name
@@ -377,7 +381,11 @@ func (l *lines) fitted() (*Figure, error) {
 
 // explain says in the caption and the note how to read the points and bars.
 func (l *lines) explain(dodged bool) {
-	l.explainRuns("point", l.kind.having, l.full, l.fewer, l.missing)
+	place, isDivided := "point", slices.ContainsFunc(l.curves, func(c drawnLine) bool { return len(c.apart.dots) > 0 })
+	if isDivided {
+		place = "setting" // its runs can make two points
+	}
+	l.explainRuns(place, l.kind.having, l.full, l.fewer, l.missing)
 	if l.bars > 0 {
 		l.note += " Bars are 95 % confidence intervals."
 	}
@@ -387,7 +395,7 @@ func (l *lines) explain(dodged bool) {
 	} else if l.cut > 0 {
 		both += cutNote
 	}
-	if slices.ContainsFunc(l.curves, func(c drawnLine) bool { return len(c.apart.dots) > 0 }) {
+	if isDivided {
 		both += apartNote
 	}
 	if l.beyond > 0 {

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"html/template"
 	"io"
+	"net/url"
 
 	"gonum.org/v1/plot/vg"
 
@@ -41,12 +42,14 @@ type pageRow struct {
 
 type pageFigure struct {
 	Name, Title, Caption string
+	Address              string // of its files, without their extension
 	SVG                  template.URL
 	Data                 pageTable
 }
 
-// WritePage writes one HTML file that has the summary, the figures and their data, and loads nothing.
-func (s Sweep) WritePage(w io.Writer, figures []NamedFigure) error {
+// WritePage writes one HTML file that has the summary, the figures and their data, and loads nothing. It links to the
+// files that WriteFigure writes beside it, and to the page at the address listing, unless that is "".
+func (s Sweep) WritePage(w io.Writer, figures []NamedFigure, listing string) error {
 	t := s.Totals
 	if len(t.Cells) == 0 {
 		return errors.New("the sweep has no runs")
@@ -56,6 +59,7 @@ func (s Sweep) WritePage(w io.Writer, figures []NamedFigure) error {
 	page := struct {
 		Title, About string
 		Warning      string
+		Listing      string
 		Origin       sweep.Origin
 		Theme        template.CSS
 		Summary      pageTable
@@ -64,7 +68,7 @@ func (s Sweep) WritePage(w io.Writer, figures []NamedFigure) error {
 	}{
 		Title: fmt.Sprintf("Sweep of %s over %s", first.Scenario, t.QuantityLabel(first.Quantity)),
 		About: t.Conditions() + " " + t.Tally().String(), Theme: template.CSS(theme.CSS),
-		Key: compared.Key, Warning: t.Incomplete(), Origin: t.Origin,
+		Key: compared.Key, Warning: t.Incomplete(), Origin: t.Origin, Listing: listing,
 	}
 	var err error
 	if page.Summary, err = summaryTable(compared, t.WriteSummary); err != nil {
@@ -72,6 +76,7 @@ func (s Sweep) WritePage(w io.Writer, figures []NamedFigure) error {
 	}
 	for _, f := range figures {
 		shown := pageFigure{Name: f.Name, Title: cmp.Or(f.heading, f.title), Caption: cmp.Or(f.remarks, f.caption)}
+		shown.Address = (&url.URL{Path: f.Name}).String()
 		if shown.SVG, err = dataURL("image/svg+xml", f.ForPaper(pageFigureWidth, "").WriteSVG); err != nil {
 			return err
 		}

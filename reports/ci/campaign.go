@@ -76,7 +76,7 @@ type Row struct {
 	Cases      []tally.Case      `json:"cases,omitempty"`
 	Omissions  []string          `json:"omissions,omitempty"`
 	Problems   []Problem         `json:"problems"` // the weightiest first
-	// Expected has the bugs that a row found although it passed, and so saved no run of.
+	// Expected has the bugs that a row found although it passed.
 	Expected []Bug `json:"expected,omitempty"`
 }
 

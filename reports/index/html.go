@@ -44,6 +44,7 @@ var page = template.Must(template.New("index").Funcs(template.FuncMap{
 		return x.Shards
 	},
 	"bugs":    bugsOf,
+	"place":   placeOf,
 	"sign":    sign,
 	"class":   class,
 	"overall": overall,
@@ -113,6 +114,8 @@ type bug struct {
 	ci.Bug
 
 	Row *ci.Row
+	// Seeds counts those of the row that showed it.
+	Seeds int
 	// Run is its counterexample, or nil if that was not saved.
 	Run *Run
 }
@@ -121,18 +124,44 @@ func bugsOf(x *Index, c *ci.Campaign) (all []bug) {
 	for i := range c.Rows {
 		row := &c.Rows[i]
 		for _, found := range row.Expected {
-			b := bug{Bug: found, Row: row}
-			saved := slices.IndexFunc(x.Runs, func(r Run) bool {
+			b := bug{Bug: found, Row: row, Seeds: seedsShowing(row, found.Name)}
+			for k, r := range x.Runs {
 				shows := slices.Contains(r.Mechanisms, found.Name) || slices.Contains(r.Violated, found.Name)
-				return shows && r.Scenario == row.Scenario && r.Implementation == row.Implementation
-			})
-			if saved >= 0 {
-				b.Run = &x.Runs[saved]
+				isBest := b.Run == nil || r.Seed == fmt.Sprint(found.Seed) // other seeds were saved for other bugs
+				if shows && isBest && r.Scenario == row.Scenario && r.Implementation == row.Implementation {
+					b.Run = &x.Runs[k]
+				}
 			}
 			all = append(all, b)
 		}
 	}
 	return all
+}
+
+func seedsShowing(row *ci.Row, bug string) int {
+	for _, m := range row.Mechanisms {
+		if bug == patternName(m.Name, m.Number) {
+			return m.Seeds
+		}
+	}
+	for _, p := range row.Properties {
+		if bug == string(p.Property) {
+			return p.Violated
+		}
+	}
+	return 0
+}
+
+func patternName(name, number string) string { return fmt.Sprintf("%s (%s)", name, number) }
+
+// placeOf is what a run's directory says beyond its scenario, lock and seed; "" if the run is at its usual place.
+func placeOf(r Run) string {
+	parts := strings.Split(r.Folder, "/")
+	n := len(parts) - 3
+	if n >= 0 && parts[n] == r.Scenario && parts[n+2] == "seed-"+r.Seed {
+		return strings.Join(parts[:n], "/")
+	}
+	return strings.TrimPrefix(r.Folder, ".")
 }
 
 // Count counts the runs with a verdict.

@@ -3,7 +3,6 @@ package index
 import (
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"path"
@@ -113,7 +112,7 @@ func (s *Scanner) scan(folder fs.FS) (*Index, error) {
 		return nil, err
 	}
 	if IsTable(folder, ".") {
-		x.Pages = append(x.Pages, Page{".", aboutTable})
+		x.Pages = append(x.Pages, Page{Folder: ".", About: aboutTable})
 	}
 	w := walk{scanner: s, folder: folder, index: x}
 	if err := w.enter("."); err != nil {
@@ -257,7 +256,7 @@ func readRun(folder fs.FS, dir string) Run {
 	}
 	run.takeVerdictsOfTable(&d)
 	for _, m := range d.Mechanisms {
-		if name := fmt.Sprintf("%s (%s)", m.Name, m.Number); !slices.Contains(run.Mechanisms, name) {
+		if name := patternName(m.Name, m.Number); !slices.Contains(run.Mechanisms, name) {
 			run.Mechanisms = append(run.Mechanisms, name)
 		}
 	}

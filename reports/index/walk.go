@@ -7,10 +7,17 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/reports/ci"
 )
 
 // Page is a result in a subfolder that has a page of its own.
-type Page struct{ Folder, About string }
+type Page struct {
+	Folder, About string
+	// Result is that of the folder's campaign; nil if it has none.
+	Result *ci.Campaign
+}
 
 const (
 	// mostFolders limits the search in a directory that holds much else.
@@ -100,7 +107,7 @@ func (w *walk) visit(dir string) {
 	case notRun == nil:
 		x.Runs = append(x.Runs, w.scanner.run(w.folder, dir, verdict))
 	case IsTable(w.folder, dir):
-		x.Pages = append(x.Pages, Page{dir, aboutTable})
+		x.Pages = append(x.Pages, Page{Folder: dir, About: aboutTable})
 	case withoutNumber(path.Base(dir)) == "envelope":
 		x.addFigures(w.folder, dir, "Fault envelope of "+path.Dir(dir))
 	default:
@@ -108,10 +115,39 @@ func (w *walk) visit(dir string) {
 			x.addFigures(w.folder, dir, "Figures in "+dir)
 		}
 		if IsPage(w.folder, path.Join(dir, File)) {
-			x.Pages = append(x.Pages, Page{dir, "Index of runs"})
+			x.Pages = append(x.Pages, w.indexPage(dir))
 		}
 		_ = w.enter(dir) // a subfolder that cannot be read must not hide the others
 	}
+}
+
+// indexPage names an index by its campaign, if it has one.
+func (w *walk) indexPage(dir string) Page {
+	page := Page{Folder: dir, About: "Index of runs"}
+	sub, err := fs.Sub(w.folder, dir)
+	if err != nil {
+		return page
+	}
+	c := readCampaign(sub, "")
+	if c == nil || c.Broken != "" {
+		return page
+	}
+	var scenarios, locks []string
+	for _, row := range c.Result.Rows {
+		scenarios, locks = append(scenarios, row.Scenario), append(locks, row.Implementation)
+	}
+	page.About = "Campaign of " + oneOrCount(locks, "lock") + " in " + oneOrCount(scenarios, "scenario")
+	page.Result = c.Result
+	return page
+}
+
+// oneOrCount is the only name in a list, or else how many there are.
+func oneOrCount(names []string, noun string) string {
+	names = slices.Compact(slices.Sorted(slices.Values(names)))
+	if len(names) == 1 {
+		return names[0]
+	}
+	return quantity.Plural(len(names), noun)
 }
 
 // showsFigures reports whether the figures of a folder are listed already. An entry includes its subfolders.

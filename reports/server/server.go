@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
+	"io"
 	"io/fs"
 	"net"
 	"net/http"
@@ -17,6 +18,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/reports/index"
+	"github.com/picklock-dev/picklock/reports/spacetime"
 )
 
 // Handler answers requests for a folder of runs.
@@ -132,11 +134,15 @@ func (h *Handler) serveIndex(w http.ResponseWriter, r *http.Request, dir string)
 		http.Error(w, "the directory cannot be read", http.StatusInternalServerError)
 		return
 	}
-	sum := sha256.Sum256(page.Bytes())
+	content := page.Bytes()
+	if dir != "." {
+		content = spacetime.WithLink(content, linkUp)
+	}
+	sum := sha256.Sum256(content)
 	w.Header().Set("Content-Type", kinds[".html"].media)
 	w.Header().Set("Content-Security-Policy", index.Policy+"; frame-ancestors 'none'")
 	w.Header().Set("ETag", `"`+hex.EncodeToString(sum[:16])+`"`)
-	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(page.Bytes()))
+	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(content))
 }
 
 // serveFile sends a file, or leads from a folder to the file in it to look at first.
@@ -148,7 +154,7 @@ func (h *Handler) serveFile(w http.ResponseWriter, r *http.Request, name string)
 	}
 	defer file.Close()
 	if info.IsDir() {
-		for _, inside := range []string{"report.html", "story.txt", "verdict.json", index.File} {
+		for _, inside := range firstFiles {
 			if found, _, err := h.open(path.Join(name, inside)); err == nil {
 				found.Close()
 				target := url.URL{Path: "/" + path.Join(name, inside)}
@@ -166,7 +172,42 @@ func (h *Handler) serveFile(w http.ResponseWriter, r *http.Request, name string)
 	}
 	w.Header().Set("Content-Type", k.media)
 	w.Header().Set("Content-Security-Policy", k.policy)
-	http.ServeContent(w, r, "", info.ModTime(), file)
+	if !h.isResultPage(name) {
+		http.ServeContent(w, r, "", info.ModTime(), file)
+		return
+	}
+	page, err := io.ReadAll(file)
+	if err != nil {
+		http.Error(w, "the page cannot be read", http.StatusInternalServerError)
+		return
+	}
+	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(h.withLinks(name, page)))
+}
+
+const (
+	reportFile = "report.html"
+	sweepFile  = "sweep.html"
+)
+
+// firstFiles are those that a directory leads to, the best first.
+var firstFiles = []string{spacetime.ShrunkLink.Address, reportFile, "story.txt", "verdict.json", index.File, sweepFile}
+
+var linkUp = spacetime.ListingLink("/" + index.File)
+
+// isResultPage reports whether a file is the page of a run, of a sweep, or of a table in a subdirectory.
+func (h *Handler) isResultPage(name string) bool {
+	dir, base := path.Dir(name), path.Base(name)
+	return base == reportFile || base == sweepFile || base == index.File && dir != "." && index.IsTable(h.root.FS(), dir)
+}
+
+// withLinks adds the links that could not be known when a page was written: up to the served directory, and to a run
+// that was shrunk later.
+func (h *Handler) withLinks(name string, page []byte) []byte {
+	_, notShrunk := h.root.Stat(path.Join(path.Dir(name), spacetime.ShrunkLink.Address))
+	if path.Base(name) == reportFile && notShrunk == nil {
+		page = spacetime.WithLink(page, spacetime.ShrunkLink)
+	}
+	return spacetime.WithLink(page, linkUp)
 }
 
 var errNoFile = errors.New("neither a file nor a directory")

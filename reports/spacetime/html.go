@@ -50,6 +50,20 @@ func anchors(links []Link) string {
 	return text.String()
 }
 
+// ShrunkLink leads from a run as it was found to its shrunk form.
+var ShrunkLink = Link{Address: "shrunk/report.html", Text: "Shrunk run"}
+
+// ListingLink leads up from a page, to one that lists it.
+func ListingLink(address string) Link { return Link{Address: address, Text: "All results"} }
+
+// WithLink adds a link to the first navigation of a page, unless the page has one with that text.
+func WithLink(page []byte, link Link) []byte {
+	if bytes.Contains(page, []byte(`">`+html.EscapeString(link.Text)+"</a>")) {
+		return page
+	}
+	return WithOrigin(page, []Link{link}, "")
+}
+
 // WithOrigin adds further links and the command that repeats the run to a page that WriteHTML has made.
 func WithOrigin(page []byte, links []Link, command string) []byte {
 	origin := anchors(links)

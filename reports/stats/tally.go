@@ -28,8 +28,11 @@ func Fingerprint(parts []string) string {
 	return hex.EncodeToString(sum[:4])
 }
 
-// String is a sentence or two for the caption.
-func (t Tally) String() string {
+// String is a sentence for a page.
+func (t Tally) String() string { return t.Counts() + "; configuration " + t.Configuration + "." }
+
+// Counts is the part of it that a reader of a caption can use.
+func (t Tally) Counts() string {
 	noun := "Seed "
 	seeds := t.Seeds.String()
 	if strings.ContainsAny(seeds, "-,") {
@@ -56,5 +59,5 @@ func (t Tally) String() string {
 			text += fmt.Sprintf(", %d %s", n, r.words)
 		}
 	}
-	return text + "; configuration " + t.Configuration + "."
+	return text
 }

@@ -216,6 +216,9 @@ func (s *ranked) finished() Step {
 	if s.label != "" {
 		step.Text = s.label + ": " + step.Text
 	}
+	if s.isPolling() {
+		step.PollsUntil = s.lastAt
+	}
 	if s.repeats > 0 {
 		notes = append(notes, fmt.Sprintf("%d more like it until %s", s.repeats, quantity.Seconds(s.lastAt)))
 	}
@@ -223,4 +226,11 @@ func (s *ranked) finished() Step {
 		step.Text += " (" + step.Notes + ")"
 	}
 	return step
+}
+
+// isPolling reports whether a step stands for the repeated requests of an acquire that have changed nothing.
+func (s *ranked) isPolling() bool {
+	matters := func(e *ledger.Entry) bool { return len(e.Versions) > 0 || e.Op == ledger.None }
+	return s.repeats > 0 && s.Command != "" && s.Acquired == 0 && s.returned == 0 && !s.essential &&
+		!slices.ContainsFunc(slices.Concat(s.entries, s.repeated), matters)
 }

@@ -87,6 +87,9 @@ type Step struct {
 
 	// Acquired is the index of the event by which an acquire succeeded, if the step shows that; otherwise 0.
 	Acquired int64
+	// PollsUntil is the time of the last repetition, if the step is a request of an acquire that was repeated and
+	// changed nothing; otherwise 0.
+	PollsUntil time.Duration
 	// Stale says that it is a read whose value another call changed before it was used.
 	Stale bool
 }

@@ -72,8 +72,14 @@ var settings = []struct {
 		}
 		return durations(c.Workload.Work)
 	}},
+	{"think", startDelay, func(c *Cell) string {
+		if c.Workload == nil || len(c.Workload.Delay) == 0 {
+			return ""
+		}
+		return durations(c.Workload.Delay)
+	}},
 	{"think", "think time", func(c *Cell) string {
-		if c.Workload == nil || c.Workload.Loop {
+		if c.Workload == nil || c.Workload.Loop || c.onlyDelays() {
 			return ""
 		}
 		return durations(c.Workload.Think)
@@ -92,6 +98,13 @@ var settings = []struct {
 	}},
 	{"latency", "one-way latency", func(c *Cell) string { _, latency := c.timing(); return wording.Value(latency) }},
 	{"lease", "lease", func(c *Cell) string { lease, _ := c.timing(); return wording.Value(lease) }},
+}
+
+const startDelay = "start delay"
+
+// onlyDelays reports whether the clients wait before their first acquire, and never between two.
+func (c *Cell) onlyDelays() bool {
+	return c.Workload != nil && len(c.Workload.Delay) > 0 && len(c.Workload.Think) == 0
 }
 
 func durations(ranges []string) string {

@@ -32,6 +32,10 @@ func (t *Totals) QuantityLabel(quantity string) string {
 	if cmp.Or(t.whole, t).Some((*Cell).dropsPackets) {
 		usual = wording.Loss(usual)
 	}
+	thinks := func(c *Cell) bool { return c.Workload != nil && len(c.Workload.Think) > 0 }
+	if whole := cmp.Or(t.whole, t); quantity == "think" && whole.Some((*Cell).onlyDelays) && !whole.Some(thinks) {
+		usual = startDelay
+	}
 	directions := cmp.Or(t.whole, t).Distinct(func(c *Cell) string {
 		return cmp.Or(c.Workload, &measure.Workload{}).Directions[quantity]
 	})

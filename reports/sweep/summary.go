@@ -43,7 +43,8 @@ func (t *Totals) textColumns() []textColumn {
 		}
 		return append(columns, textColumn{"UNDECIDED", "", (*Cell).undecided})
 	}
-	return append(columns, []textColumn{
+	found := textColumn{"FOUND", t.foundKey(), func(c *Cell) string { return c.foundText(c.Find, c.Found) }}
+	measures := []textColumn{
 		{"GRANTS/S", "", meanText(Throughput, func(v float64) string { return wording.Decimal(v, rateDigits(v)) })},
 		{"WAIT P50", "", func(c *Cell) string { return c.waitText(500) }},
 		{"P99", "", func(c *Cell) string { return c.waitText(990) }},
@@ -56,9 +57,13 @@ func (t *Totals) textColumns() []textColumn {
 		{"REQUESTS", "server requests per grant", meanText(Requests, twoDecimals)},
 		{"BUSY", "server utilization", meanText(Utilization, func(v float64) string { return percent(v, 1) })},
 		{"JAIN", "Jain's fairness index of grants per client; 1 means equal shares", meanText(Jain, twoDecimals)},
-		{"FOUND", t.foundKey(), func(c *Cell) string { return c.foundText(c.Find, c.Found) }},
-		{"UNDECIDED", "", (*Cell).undecided},
-	}...)
+	}
+	undecided := textColumn{"UNDECIDED", "", (*Cell).undecided}
+	if first.Find == "" {
+		return append(slices.Concat(columns, measures), found, undecided)
+	}
+	found.header = strings.ToUpper(first.Find) // what was asked for comes first
+	return slices.Concat(columns, []textColumn{found, undecided}, measures)
 }
 
 func (c *Cell) valueText() string {

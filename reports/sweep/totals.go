@@ -20,7 +20,9 @@ type Totals struct {
 	Labels map[string]string
 	// Predictions are those that Predict has added.
 	Predictions []prediction
-	Origin      Origin
+	// Axis is nil unless SetAxis has set it.
+	Axis   *Axis
+	Origin Origin
 
 	failed *measure.SweepRun // the first
 	whole  *Totals           // the sweep that these cells were taken from; nil = they are all of it
@@ -167,7 +169,8 @@ func (t *Totals) Distinct(label func(*Cell) string) (all []string) {
 func (t *Totals) Only(keep func(*Cell) bool) *Totals {
 	cells := slices.DeleteFunc(slices.Clone(t.Cells), func(c *Cell) bool { return !keep(c) })
 	return &Totals{
-		Labels: t.Labels, Predictions: t.Predictions, Origin: t.Origin, Cells: cells, whole: cmp.Or(t.whole, t),
+		Labels: t.Labels, Predictions: t.Predictions, Axis: t.Axis, Origin: t.Origin, Cells: cells,
+		whole: cmp.Or(t.whole, t),
 	}
 }
 
@@ -188,7 +191,7 @@ func (t *Totals) Tally() stats.Tally {
 	var parts []string
 	for _, c := range t.Only(func(c *Cell) bool { return !c.Real && c.Ran() }).Cells {
 		if w := c.Workload; w != nil { // a sweep that was saved without faults keeps its fingerprint
-			parts = append(parts, fmt.Sprintf("{%v %v %v %v}", w.Work, w.Think, w.Writes, w.Options))
+			parts = append(parts, fmt.Sprintf("{%v %v %v %v}", w.Work, slices.Concat(w.Delay, w.Think), w.Writes, w.Options))
 			parts = append(parts, w.Faults...)
 		}
 		for _, seeds := range c.Seeds {

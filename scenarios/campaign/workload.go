@@ -27,11 +27,15 @@ func workloadOf(s *scenarios.Scenario, lock impl.Entry) *measure.Workload {
 		}
 	}
 	for _, name := range scenarios.ProgramNames(s.Programs) {
-		sectionEnd := 0
-		for i, step := range s.Programs[name].Steps {
+		program := s.Programs[name]
+		sectionEnd, isStarting := 0, !w.Loop && program.Rounds == 1
+		for i, step := range program.Steps {
+			isStarting = isStarting && step.Verb == scenarios.Wait
 			switch sectionEnd = max(sectionEnd, step.SkipTo); {
 			case step.Verb == scenarios.Work || step.Verb == scenarios.Lead || step.Verb == scenarios.Run:
 				note(&w.Work, step)
+			case isStarting:
+				note(&w.Delay, step)
 			case step.Verb == scenarios.Wait && i >= sectionEnd:
 				note(&w.Think, step)
 			case step.Verb == scenarios.Lock && step.For.Max > 0:

@@ -23,7 +23,7 @@ func TestSweepRecordsItsWorkload(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := &measure.Workload{
-		Work: []string{"1s", "5ms"}, Think: []string{"1ms..2ms"}, Writes: true,
+		Work: []string{"1s", "5ms"}, Delay: []string{"1ms..2ms"}, Writes: true,
 		Options: map[string]string{"retry": "3ms", "retry-max": "160ms"},
 	}
 	if diff := cmp.Diff(want, cells[0].labels.Workload); diff != "" || !cells[0].labels.BusyProfile {

@@ -6,21 +6,41 @@ import (
 	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
-// expectedBugs lists the bug patterns of a row that passed, or without any, its violated properties.
-func (s *Summary) expectedBugs(row *campaign.Row) (all []ci.Bug) {
-	add := func(name string, seed uint64, reason campaign.Reason) {
-		reason.Kind, reason.Seeds = campaign.KindViolated, scenarios.Seeds{{First: seed, Last: seed}}
-		all = append(all, ci.Bug{Name: name, Seed: seed, Command: s.Rerun(row, reason)})
-	}
+// ExpectedBug is one that a row has found, with the first seed that shows it.
+type ExpectedBug struct {
+	Name   string
+	Seed   uint64
+	wanted runner.Wanted
+}
+
+// Find picks the bug's violation from a run of its seed.
+func (b ExpectedBug) Find(outcome *runner.Outcome) (runner.Choice, bool) {
+	return outcome.Find(b.wanted)
+}
+
+// ExpectedBugs lists the bug patterns of a row that passed, or without any, its violated properties.
+func ExpectedBugs(row *campaign.Row) (all []ExpectedBug) {
 	for _, m := range row.Mechanisms {
-		add(fmt.Sprintf("%s (%s)", m.Name, m.Number), m.Seed, campaign.Reason{Mechanism: m.Number})
+		all = append(all, ExpectedBug{fmt.Sprintf("%s (%s)", m.Name, m.Number), m.Seed, runner.Wanted{Mechanism: m.Number}})
 	}
 	for _, p := range row.Properties {
 		if p.First != nil && len(row.Mechanisms) == 0 {
-			add(string(p.Property), p.Seed, campaign.Reason{Property: p.Property})
+			all = append(all, ExpectedBug{string(p.Property), p.Seed, runner.Wanted{Property: p.Property}})
 		}
+	}
+	return all
+}
+
+func (s *Summary) expectedBugs(row *campaign.Row) (all []ci.Bug) {
+	for _, b := range ExpectedBugs(row) {
+		reason := campaign.Reason{
+			Kind: campaign.KindViolated, Seeds: scenarios.Seeds{{First: b.Seed, Last: b.Seed}},
+			Mechanism: b.wanted.Mechanism, Property: b.wanted.Property,
+		}
+		all = append(all, ci.Bug{Name: b.Name, Seed: b.Seed, Command: s.Rerun(row, reason)})
 	}
 	return all
 }

@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 	"path/filepath"
@@ -20,6 +21,8 @@ type pageDetails struct {
 	Groups                               []pageGroup
 	// Further links to the cell's other counterexamples.
 	Further []pageLabel
+	// Plain links to the failure in plain contention, for a cell that is no worse than that.
+	Plain *pageLabel
 }
 
 // pageFinding is a bad result. Link leads to its counterexample, once that has been saved. An overlap also has
@@ -42,9 +45,9 @@ type pageOutcome struct {
 	Bad           bool
 }
 
-func (t *comparison) details(c *table.Cell, id, about string) pageDetails {
+func (t *comparison) details(row table.Row, c *table.Cell, id, about string) pageDetails {
 	d := pageDetails{ID: id, Lock: visible.Line(c.Lock.String()), Fault: c.Fault, About: about}
-	counted := 0
+	counted, isNoWorse := 0, c.Results()[0] == table.NoWorse
 	for _, tried := range c.Cases() {
 		name := tried.Name
 		if !tried.Drawn && !tried.IsControl {
@@ -54,7 +57,10 @@ func (t *comparison) details(c *table.Cell, id, about string) pageDetails {
 		if len(d.Groups) == 0 || d.Groups[len(d.Groups)-1].Name != name {
 			d.Groups = append(d.Groups, pageGroup{Name: name})
 		}
-		d.Groups[len(d.Groups)-1].add(tried)
+		d.Groups[len(d.Groups)-1].add(tried, isNoWorse)
+	}
+	if isNoWorse {
+		d.Plain = t.plainFailure(row)
 	}
 	d.Effort = fmt.Sprintf("Tested in %s of %s, and in %s.", quantity.Plural(c.Runs-c.DrawnRuns(), "run"),
 		quantity.Plural(counted, "enumerated case"), quantity.Plural(c.DrawnRuns(), "drawn case"))
@@ -74,6 +80,18 @@ func (t *comparison) details(c *table.Cell, id, about string) pageDetails {
 		}
 	}
 	return d
+}
+
+// plainFailure links to a row's first counterexample of plain contention. It has no link if none was saved.
+func (t *comparison) plainFailure(row table.Row) *pageLabel {
+	for _, c := range row.Applicable() {
+		for _, x := range t.counterexamples(c) {
+			if x.place != "" && cmp.Or(x.workload, t.phraseOf(c)) == table.PlainContention {
+				return &pageLabel{Text: x.name, Title: x.summary, Link: x.link(cli.ReportFile)}
+			}
+		}
+	}
+	return &pageLabel{}
 }
 
 func (t *comparison) finding(c *table.Cell, r table.Result) pageFinding {
@@ -103,8 +121,8 @@ func (c counterexample) link(file string) string {
 	return address.String()
 }
 
-func (g *pageGroup) add(c *table.TriedCase) {
-	o := pageOutcome{Text: outcomeOf(c), Bad: c.Bad != nil}
+func (g *pageGroup) add(c *table.TriedCase, isNoWorse bool) {
+	o := pageOutcome{Text: outcomeOf(c, isNoWorse), Bad: c.Bad != nil}
 	i := slices.IndexFunc(g.Outcomes, func(other pageOutcome) bool { return other.Text == o.Text })
 	if i < 0 {
 		i, g.Outcomes = len(g.Outcomes), append(g.Outcomes, o)
@@ -119,11 +137,15 @@ func (g *pageGroup) add(c *table.TriedCase) {
 	g.Outcomes[i].Moments = strings.TrimLeft(g.Outcomes[i].Moments+", "+name, ", ")
 }
 
-func outcomeOf(c *table.TriedCase) string {
+// outcomeOf calls no case of a lock ok that fails in plain contention.
+func outcomeOf(c *table.TriedCase, isNoWorse bool) string {
 	var parts []string
 	if c.Runs > 0 || c.Bad != nil || c.LeftOut == 0 {
 		var words []string
 		for _, r := range c.Results() {
+			if isNoWorse && slices.Contains(table.GoodResults, r) {
+				r = table.NoWorse
+			}
 			words = append(words, c.Shown(r).Name)
 		}
 		parts = append(parts, quantity.List(words))

@@ -215,3 +215,18 @@ func TestOverlapOfLateWaitersRepeats(t *testing.T) {
 		t.Error("it has no flaw")
 	}
 }
+
+func TestNoWorseLeadsToPlainContention(t *testing.T) {
+	made := planned(t, 1, []string{"redis/excludes-nobody"}, "lost-reply/reset/first/acquire-1")
+	if err := new(command).fill(quietCommand(t.Context()), made, &outdir.Stage{Dir: t.TempDir()}); err != nil {
+		t.Fatal(err)
+	}
+	d := made.details(made.Rows[0], made.Rows[0].Cells[0], "id", "")
+	if d.Plain == nil || !strings.HasSuffix(d.Plain.Link, "/report.html") {
+		t.Errorf("the cell leads to %+v", d.Plain)
+	}
+	tried := &table.TriedCase{Tally: table.Tally{Runs: 1}}
+	if got := outcomeOf(tried, true); got != table.NoWorse.Name {
+		t.Errorf("a case that added nothing is %q", got)
+	}
+}

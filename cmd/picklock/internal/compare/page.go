@@ -151,7 +151,7 @@ func (t *comparison) addCells(page *pageData) {
 			id := ""
 			if c != nil && !c.Interrupted {
 				id = fmt.Sprintf("%s-%d", c.Fault, i+1)
-				page.Details = append(page.Details, t.details(c, id, page.Columns[k].About))
+				page.Details = append(page.Details, t.details(r, c, id, page.Columns[k].About))
 			}
 			shown.Cells = append(shown.Cells, pageLabels(c, id))
 		}

@@ -24,11 +24,11 @@ import (
 
 // plotCommand is "plot" with its flags.
 type plotCommand struct {
-	kinds     []string
-	locks     []string
-	labels    []string
-	predicted []string
-	figures   figureFlags
+	kinds    []string
+	locks    []string
+	labels   []string
+	formulas formulaFlags
+	figures  figureFlags
 }
 
 // NewPlot makes the command plot.
@@ -56,7 +56,7 @@ It exits 0 if it drew something, and 2 if not.`,
 		", or those of a sweep (default all)")
 	flags.StringSliceVar(&p.locks, "impl", nil, "`locks` to draw, with commas (default all)")
 	registerLabels(cmd, &p.labels)
-	registerPredictions(cmd, &p.predicted)
+	p.formulas.register(cmd)
 	flags.String("out", "", "output `directory` (default "+filepath.ToSlash(plotFolder())+")")
 	p.figures.register(cmd)
 	p.figures.registerScales(cmd)
@@ -77,7 +77,7 @@ func (p *plotCommand) run(cmd *cobra.Command, args []string) (err error) {
 	if file := savedSweep(args[0]); file != "" && len(args) == 1 {
 		return p.redraw(cmd, file)
 	}
-	for _, flag := range []string{"label", "predicted", "x-scale", "y-scale"} {
+	for _, flag := range []string{"label", "predicted", "x-axis", "x-scale", "y-scale"} {
 		if cmd.Flags().Changed(flag) {
 			return cli.Usage("--%s: want the directory of one sweep, with its %s", flag, SavedSweepFile)
 		}

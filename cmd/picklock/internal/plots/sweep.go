@@ -37,8 +37,8 @@ type sweepCommand struct {
 	grants  int
 	profile string
 
-	predicted []string
-	gateView  bool
+	formulas formulaFlags
+	gateView bool
 
 	// scenarioWord names the scenario, and scenarioText is its file for the first lock.
 	scenarioWord string
@@ -114,7 +114,7 @@ func NewSweep(in *source.LockSource) *cobra.Command {
 	s.real.register(cmd)
 	cmd.Flags().StringSliceVar(&s.kinds, "kind", nil, "`kinds` of plots, such as throughput,wait-p99 (default all)")
 	registerLabels(cmd, &s.labels)
-	registerPredictions(cmd, &s.predicted)
+	s.formulas.register(cmd)
 	registerGateView(cmd, &s.gateView)
 	cli.Parse(cmd, &s.find, "find", "count only runs that violate these `properties` or show these bug patterns, such as "+
 		"R1,clobber", knownFindings)
@@ -198,7 +198,7 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	defer rows.Close()
 	names := slices.Concat(runs.Names(), s.quantities(), strings.Split(s.find, ","),
-		sweep.PredictionNames(len(s.predicted)))
+		sweep.PredictionNames(len(s.formulas.predicted)))
 	labels, err := sweep.ParseLabels(s.labels, names)
 	if err != nil {
 		return cli.Usage("--label %w", err)
@@ -265,7 +265,7 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 func (s *sweepCommand) totals(results *sweep.Accumulator, labels map[string]string) (*sweep.Totals, error) {
 	totals := results.Totals()
 	totals.Labels, totals.Origin = labels, SweepOrigin()
-	return totals, addPredictions(totals, s.predicted)
+	return totals, s.formulas.addTo(totals)
 }
 
 // check refuses what cannot be measured, before the first run.

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/table"
@@ -39,16 +40,30 @@ func registerLabels(cmd *cobra.Command, labels *[]string) {
 		"\"predicted\", or the vertical axis of a kind of plot in a sweep's figures; repeatable")
 }
 
-func registerPredictions(cmd *cobra.Command, formulas *[]string) {
-	cmd.Flags().StringArrayVar(formulas, "predicted", nil, "`[KIND=]FORMULA` to draw beside a sweep's points, such as "+
-		"'throughput=1/(work + 2ms)'; repeatable")
+// formulaFlags are the formulas of the varied quantities that the figures of a sweep show.
+type formulaFlags struct {
+	predicted []string
+	axis      string
 }
 
-func addPredictions(totals *sweep.Totals, formulas []string) error {
-	for _, text := range formulas {
+func (f *formulaFlags) register(cmd *cobra.Command) {
+	cmd.Flags().StringArrayVar(&f.predicted, "predicted", nil, "`[KIND=]FORMULA` to draw beside a sweep's points, such "+
+		"as 'throughput=1/(work + 2ms)'; repeatable")
+	cmd.Flags().StringVar(&f.axis, "x-axis", "", "`[LABEL=]FORMULA` to show in place of a sweep's first quantity, such "+
+		"as 'contenders=clients - 1'")
+}
+
+func (f *formulaFlags) addTo(totals *sweep.Totals) error {
+	for _, text := range f.predicted {
 		if err := totals.Predict(text); err != nil {
 			return cli.Usage("--predicted %.60q: %w", text, err)
 		}
+	}
+	if f.axis == "" {
+		return nil
+	}
+	if err := totals.SetAxis(f.axis); err != nil {
+		return cli.Usage("--x-axis %.60q: %w", f.axis, err)
 	}
 	return nil
 }
@@ -99,7 +114,9 @@ func (f *figureFlags) drawSweep(out io.Writer, d *draft, totals *sweep.Totals, k
 	if err := drawIn("", names, nil); err != nil {
 		return 0, err
 	}
-	page := disk.File{Name: SweepPageFile, Write: func(w io.Writer) error { return figuresOf(totals).WritePage(w, all) }}
+	page := disk.File{Name: SweepPageFile, Write: func(w io.Writer) error {
+		return figuresOf(totals).WritePage(w, all, save.ListingOfFigures(d.folder))
+	}}
 	if err := disk.WriteFiles(d.dir, page); err != nil {
 		return 0, cli.Internal(err)
 	}
@@ -152,7 +169,7 @@ func (p *plotCommand) redraw(cmd *cobra.Command, file string) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
-	names := slices.Concat(totals.Names(), sweep.PredictionNames(len(p.predicted)))
+	names := slices.Concat(totals.Names(), sweep.PredictionNames(len(p.formulas.predicted)))
 	if totals.Labels, err = sweep.ParseLabels(p.labels, names); err != nil {
 		return cli.Usage("--label %w", err)
 	}
@@ -161,7 +178,7 @@ func (p *plotCommand) redraw(cmd *cobra.Command, file string) error {
 			return cli.Usage("--impl: %w", err)
 		}
 	}
-	if err := addPredictions(totals, p.predicted); err != nil {
+	if err := p.formulas.addTo(totals); err != nil {
 		return err
 	}
 	kinds, err := kindsAmong(cmd, p.kinds, chart.SweepKinds())

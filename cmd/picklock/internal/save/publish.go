@@ -1,6 +1,7 @@
 package save
 
 import (
+	"path"
 	"path/filepath"
 	"regexp"
 
@@ -19,10 +20,20 @@ func Publish(out, place string) error {
 	return index.Write(out)
 }
 
-// PublishFigures brings the index up to date with figures of several runs, if they lie in the folder of runs.
-func PublishFigures(folder string) error {
+// ListingOfFigures is the address of the index, as seen from a directory of figures. It is "" unless they lie in the
+// folder of runs.
+func ListingOfFigures(folder string) string {
 	place, err := filepath.Rel(cli.OutputFolder, folder)
 	if err != nil || !filepath.IsLocal(place) {
+		return ""
+	}
+	up, _ := filepath.Rel(place, ".") // both are relative
+	return path.Join(filepath.ToSlash(up), index.Name(cli.OutputFolder))
+}
+
+// PublishFigures brings the index up to date with figures of several runs, if they lie in the folder of runs.
+func PublishFigures(folder string) error {
+	if ListingOfFigures(folder) == "" {
 		return nil
 	}
 	if err := index.Write(cli.OutputFolder); err != nil {
