@@ -49,11 +49,7 @@ type Result struct {
 	TTL             time.Duration   `json:",omitempty"`
 }
 
-// Check finds the anomalies of a run. Outside the table, a grace period is too short to call late service stuck.
-func Check(setup *runner.Setup, o *runner.Outcome) anomaly.Report {
-	return check(setup, o.Timeline.History)
-}
-
+// check finds the anomalies of a run. Outside the table, a grace period is too short to call late service stuck.
 func check(setup *runner.Setup, h *history.History) anomaly.Report {
 	if setup.Scenario.AsDeployed {
 		return anomaly.CheckWithLateService(h)
