@@ -39,7 +39,7 @@ scenario or a condition. "picklock explain terms" lists the terms.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return explain(cmd, args, only) },
 	}
 	cmd.Flags().StringVar(&only.server, "server", "", "show only the code for this `server`: redis or zookeeper")
-	cmd.Flags().StringVar(&only.variant, "variant", "", "show only this `variant` of the fix, by its fix_id in result.json")
+	cmd.Flags().StringVar(&only.variant, "variant", "", "show only this `variant` of the fix: a fix_id of result.json")
 	return cmd
 }
 

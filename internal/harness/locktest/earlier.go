@@ -42,7 +42,8 @@ func announceFirstBuild() {
 		out = terminal
 		fmt.Fprint(out, "\r") // the notice replaces a line of progress
 	}
-	fmt.Fprintln(out, "picklock: compiling the standard library with simulated clocks; this takes a minute or two, once")
+	fmt.Fprintln(out, "picklock: compiling the standard library and the test with simulated clocks; "+
+		"this takes about two CPU minutes more, once")
 }
 
 func (e earlierBinary) offer(output string) {
