@@ -44,6 +44,7 @@ const noDuty = "no loop did the duty"
 func (tl *Timeline) judgeTurns(_ Options, f *findings) Verdict {
 	duties := tl.duties()
 	all, exempted, continues := leaderChanges(duties), excuses{}, none
+	ends := tl.endsOfTurns(all)
 	for i := 0; i+2 < len(all); i++ {
 		first, last := all[i], all[i+2]
 		if first.from.client != last.from.client || first.to.client != last.to.client ||
@@ -54,8 +55,8 @@ func (tl *Timeline) judgeTurns(_ Options, f *findings) Verdict {
 		describe := func(f *findings) {
 			turns := Violation{Kind: KindTurns, Key: tl.Header.Lock, From: first.from.time, To: last.to.time}
 			f.add(turns, []int{first.from.position, first.to.position, all[i+1].to.position, last.to.position},
-				[]int{first.from.client, first.to.client}, "%s and %s did the duty in turns %s", tl.name(first.from.client),
-				tl.name(first.to.client), quantity.Span(turns.From, turns.To))
+				[]int{first.from.client, first.to.client}, "%s and %s did the duty in turns %s%s", tl.name(first.from.client),
+				tl.name(first.to.client), quantity.Span(turns.From, turns.To), tl.furtherTurns(all[ends[i+2]], last))
 		}
 		row := tl.excuseOfTurns(first, last)
 		if row == nil || !tl.Header.Excuses() {
@@ -69,6 +70,29 @@ func (tl *Timeline) judgeTurns(_ Options, f *findings) Verdict {
 		return unknown(noDuty)
 	}
 	return tl.withExcuses(holds("%s", exempted.or("no two machines took turns at the duty")), exempted)
+}
+
+// endsOfTurns gives for each change the last one up to which the same two go on taking turns.
+func (tl *Timeline) endsOfTurns(all []leaderChange) []int {
+	ends := make([]int, len(all))
+	for i := range slices.Backward(all) {
+		ends[i] = i
+		if i+1 < len(all) && all[i+1].to.client == all[i].from.client && all[i+1].to.time-all[i].to.time <= tl.Header.Lease {
+			ends[i] = ends[i+1]
+		}
+	}
+	return ends
+}
+
+// furtherTurns tells a brief overlap from one that nothing has ended.
+func (tl *Timeline) furtherTurns(end, cited leaderChange) string {
+	switch {
+	case end == cited:
+		return ""
+	case tl.timeAt(len(tl.Events))-end.to.time <= end.to.time-end.from.time+tl.Header.Lease/2:
+		return ", and went on until the run ended at " + quantity.Seconds(tl.timeAt(len(tl.Events)))
+	}
+	return ", and went on until " + quantity.Seconds(end.to.time)
 }
 
 // excuseOfTurns is the limitation of a server that ended a lease early, if the former leader cannot have noticed yet.

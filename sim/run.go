@@ -323,6 +323,13 @@ func heldMutex(dump string) (function string) {
 	return function
 }
 
+// IsInSystemCall reports whether a goroutine of some world is in a system call, or waits for a child process.
+func IsInSystemCall() bool {
+	return slices.ContainsFunc(lockcode.Goroutines(stack(true)), func(g lockcode.Goroutine) bool {
+		return g.Bubble != "" && g.State == "syscall"
+	})
+}
+
 func stack(all bool) string {
 	for size := 1 << 16; ; size *= 4 {
 		buffer := make([]byte, size)

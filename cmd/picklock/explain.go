@@ -185,7 +185,7 @@ func writeExcerpts(out io.Writer, name, only string) {
 
 func writeVariants(out io.Writer, variants []cause.Variant) {
 	if len(variants) == 0 {
-		variants = []cause.Variant{{Text: cause.NoFix}}
+		return
 	}
 	if len(variants) == 1 && variants[0].When == "" {
 		table.Wrap(out, "Fix:  ", "      ", variants[0].Text)

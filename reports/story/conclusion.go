@@ -2,12 +2,15 @@ package story
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/explain/cause"
+	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 
 // Fact is one recorded fact of a cause.
@@ -40,6 +43,28 @@ func partsOf(c cause.Cause) (headline string, clauses []cause.Clause) {
 		headline = c.Headline()
 	}
 	return headline, slices.Concat(clauses, c.FlawClauses, preemptions)
+}
+
+// waitOf is the headline of a wait whose cause has no name. It is "" for any other violation.
+func (t *teller) waitOf(steps []ranked) string {
+	if !t.waiting || len(t.violation.Processes) == 0 {
+		return ""
+	}
+	waiter, at := t.violation.Processes[0], cause.StateTime(t.violation)
+	call := t.data.LastEvent(at, func(e *history.Event) bool { return e.Process == waiter && e.ByClient() })
+	if call == nil || call.Type != history.Invoke || !chronicle.Acquires(call) {
+		return ""
+	}
+	waiting := "waiting for " + t.data.short(t.c.Key)
+	if t.c.Header.Function() != "" {
+		waiting = "in its call without getting to work"
+	}
+	for i := range steps {
+		if s := &steps[i]; s.Who == t.c.Name(waiter) && s.Time >= call.Time && s.Time <= at {
+			return fmt.Sprintf("%s has been %s since step %d", s.Who, waiting, s.Number)
+		}
+	}
+	return ""
 }
 
 // facts words clauses, and chooses the deciding ones.

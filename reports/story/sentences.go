@@ -331,6 +331,13 @@ var sentences = map[cause.Fact]sentence{
 		who, what := w.t.faultWords(w.Clause.Event)
 		return w.say("this does not happen without the clock faults (at %s, %s: %s)", w.Clause.Event.Time, who, what)
 	}},
+	cause.RefusedByOwnKey: {weight: 1, say: func(w wording) string {
+		return w.say("%s had created %s at %s, and the same request got %s at %s", w.Other, w.Value, w.Other.Time,
+			w.value(w.Request.Reply), w.Request.Time)
+	}},
+	cause.WentOn: {weight: 1, say: func(w wording) string {
+		return w.say("%s sent a request again after the run, and its call had returned by %s", w.thread(), w.To)
+	}},
 	cause.Hung: {say: func(w wording) string {
 		if w.Request.IsHandshake() {
 			return w.say("%s still had a connection open at %s whose handshake was unanswered", w.Member, w.To)

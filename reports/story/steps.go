@@ -299,7 +299,7 @@ func (t *teller) holdEnds() (steps []ranked) {
 			if !slices.ContainsFunc(t.c.Events, func(e history.Event) bool {
 				return e.Process == hold.Process && e.Deadline == hold.End
 			}) && t.c.Header.Opaque {
-				words = t.excusedHold()
+				words = t.excusedHold(hold)
 			}
 			words = cmp.Or(t.voice.Words.Excused, words)
 			step := derived(hold.End, t.c.Name(hold.Process), words, rounding)
@@ -312,7 +312,12 @@ func (t *teller) holdEnds() (steps []ranked) {
 	return steps
 }
 
-func (t *teller) excusedHold() string {
+func (t *teller) excusedHold(hold checker.Claim) string {
+	for _, later := range t.c.Holds {
+		if later.Acquire == hold.Acquire && later.Start >= hold.End && t.c.Header.Excuses() {
+			return "a limitation excuses its hold, but only until " + quantity.Seconds(later.Start)
+		}
+	}
 	if t.c.Header.Excuses() {
 		return "its hold stops counting: a limitation excuses it"
 	}

@@ -146,6 +146,9 @@ func Explain(
 		story.Steps = append(story.Steps, kept[i].finished())
 	}
 	story.Facts = t.data.facts(clauses, kept)
+	if story.Flaw == "" && story.Facts != nil {
+		story.Flaw = t.waitOf(kept)
+	}
 	story.Conclusion = story.joinedCause()
 	if trusted != nil && trusted.Text != violation.Text &&
 		(c.Kind == nil || trusted.Mechanism != mechanism.ForeignDelete) {

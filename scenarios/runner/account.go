@@ -81,6 +81,7 @@ func (r *run) reportCalls(result *sim.Result) {
 		calls.AimedRuns = 1
 	}
 	r.data.report(calls)
+	r.recording.ignoredSignal = r.ignoredSignal.Load()
 	calls.LockKeys = r.usedLockKeys()
 	results, worked := resultKeys(events), false
 	calls.ResultInLock = results != nil

@@ -51,6 +51,10 @@ func (c *testCase) checkProperties(rec *recording) *Outcome {
 	if i := slices.IndexFunc(o.Verdicts, func(v checker.Verdict) bool { return v.Disagreement }); i >= 0 {
 		o.Err = errors.New(o.Verdicts[i].Why)
 	}
+	if rec.mayRestOnIgnoredSignal() {
+		return rec.endUnsupported("the job has set the signal that it gave to its work: declare `stops` as true if the " +
+			"real work ends then, and otherwise as false")
+	}
 	if o.CutShort != "" { // warnings and liveness need the whole run
 		o.Verdicts = onlyFinalViolations(o.Verdicts)
 		return o
@@ -68,6 +72,15 @@ func (c *testCase) checkProperties(rec *recording) *Outcome {
 		o.Mechanisms = mechanism.Find(o.Timeline, o.Verdicts)
 	}
 	return rec.endAborted()
+}
+
+// mayRestOnIgnoredSignal reports whether some work was unprotected after it had been told to stop.
+func (rec *recording) mayRestOnIgnoredSignal() bool {
+	return rec.ignoredSignal != nil && slices.ContainsFunc(rec.outcome.Verdicts, func(verdict checker.Verdict) bool {
+		return slices.ContainsFunc(verdict.Violations, func(v checker.Violation) bool {
+			return (v.Kind == checker.KindOverlap || v.Kind == checker.KindReleasedEarly) && v.To > *rec.ignoredSignal
+		})
+	})
 }
 
 func (c *testCase) warn(rec *recording) {

@@ -34,7 +34,7 @@ func (r *run) finishEvidence() {
 	}
 	_, log.ZooKeeper = r.backend.(*zooKeeper)
 	log.Servers, log.Function, log.Entered = max(r.scenario.Servers, 1), r.recorder.history.Header.Function(), r.entered
-	log.Origins, log.DeadWrites, log.IgnoredSignal = r.origins, r.world.DeadWrites(), r.ignoredSignal.Load()
+	log.Origins, log.DeadWrites = r.origins, r.world.DeadWrites()
 	if granted := r.scenario.SessionTimeout(); granted < r.scenario.Lease {
 		log.GrantedTimeout = granted
 	}
@@ -82,9 +82,6 @@ func (s standIn) LoopBlocked(at runtime.Frame) {
 
 // LoopResumed implements declared.LoopSink.
 func (s standIn) LoopResumed() { s.run.blockedLoops.End(s.node.Name(), s.run.world.Now()) }
-
-// SignalIgnored implements declared.SignalSink.
-func (s standIn) SignalIgnored() { s.run.ignoredSignal.Store(true) }
 
 func (r *run) locateMethods(log *evidence.Log) {
 	log.Methods, log.Absent = map[string]evidence.Frame{}, map[string]bool{}

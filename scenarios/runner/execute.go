@@ -95,6 +95,8 @@ type recording struct {
 	doubtsLockKeys bool
 	// unsupported names what a simulated server lacked, if that ended the run.
 	unsupported string
+	// ignoredSignal is that of the run's job; nil if no signal was ignored.
+	ignoredSignal *time.Duration
 	// trail is nil unless the case has a route.
 	trail *trail.Trail
 	// outcome has what is reported as it was recorded.

@@ -29,8 +29,8 @@ type functions struct {
 	entered map[int64][]evidence.Frame
 	// origins is evidence.Log.Origins.
 	origins map[int64]int64
-	// ignoredSignal is evidence.Log.IgnoredSignal.
-	ignoredSignal atomic.Bool
+	// ignoredSignal is when a signal to stop was first set for a work that does not know whether to obey it.
+	ignoredSignal atomic.Pointer[time.Duration]
 	// settledWorks counts the pieces of work that began after all faults.
 	settledWorks atomic.Int64
 	// awaitsDuty says that the run goes on until a loop does the duty at the end of the workload.
@@ -86,6 +86,9 @@ func forFunction(entry *impl.Entry) policy {
 
 // standIn is the declared.StandIn of a client.
 type standIn struct{ *client }
+
+// SignalIgnored implements declared.SignalSink.
+func (s standIn) SignalIgnored() { s.run.ignoredSignal.CompareAndSwap(nil, new(s.run.world.Now())) }
 
 // callFunction calls the job or the loop once. begun and ended run on the engine's goroutine.
 func (c *client) callFunction(call *functionCall, begun, ended func()) {

@@ -36,6 +36,8 @@ type openCall struct {
 	served time.Duration
 	// silences counts the searches that have found a moment at which nothing worked for it.
 	silences int
+	// asked is how many requests it had sent by the end of the workload.
+	asked int64
 }
 
 // awaitOpenCalls lets the world go on. Open calls are overdue if all of them outlast the patience or the events.
@@ -69,6 +71,7 @@ func (r *run) awaitOpenCalls() {
 		r.seekSilence(open, start+patience, progressed)
 	}
 	if progressed() {
+		r.noteCallsThatWentOn(open)
 		return
 	}
 	waited := r.world.Now() - start
@@ -104,6 +107,20 @@ func (r *run) awaitOpenCalls() {
 	}
 }
 
+// noteCallsThatWentOn tells the explanation which calls of a job were only asleep.
+func (r *run) noteCallsThatWentOn(open []openCall) {
+	log := r.recording.outcome.Evidence
+	if log == nil {
+		return
+	}
+	log.WentOn = map[int64]time.Duration{}
+	for _, call := range open {
+		if call.ID != 0 && !call.IsUnderWay() && call.Requests > call.asked {
+			log.WentOn[call.ID] = r.world.Now()
+		}
+	}
+}
+
 // seekSilence looks through the next events for a moment at which the process of a call has neither a request under way
 // nor a timer beside its routines.
 func (r *run) seekSilence(open []openCall, until time.Duration, stop func() bool) {
@@ -131,7 +148,7 @@ func (r *run) openCalls() (open []openCall) {
 	}
 	for _, c := range r.clients {
 		if call := c.calls.Latest(); call != nil && call.Index > 0 && call.IsUnderWay() && !c.calls.Dead {
-			open = append(open, openCall{Call: call, by: c})
+			open = append(open, openCall{Call: call, by: c, asked: call.Requests})
 		}
 	}
 	return open

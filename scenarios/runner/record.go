@@ -36,7 +36,7 @@ func (s *storedRecord) executed(e redis.Executed) {
 	}
 	r := s.recorder
 	r.executing = r.log.Arrived(e.Conn)
-	by := r.sender(e.Conn)
+	by := s.sender(e)
 	r.caused = nil
 	command := strings.ToUpper(e.Args[0])
 	if e.Conn == 0 && command == "DEL" {
@@ -61,6 +61,17 @@ func (s *storedRecord) executed(e redis.Executed) {
 		}
 		r.served(by, what, r.holder())
 	}
+}
+
+// sender is recorder.sender, but a request that names the record of another thread of its machine is that thread's.
+// One goroutine may renew the holds of all threads.
+func (s *storedRecord) sender(e redis.Executed) *client {
+	r := s.recorder
+	by, owner := r.sender(e.Conn), r.tokens[s.value]
+	if by != nil && owner != nil && owner.node == by.node && r.executing.Place == 0 && slices.Contains(e.Args, s.value) {
+		return owner
+	}
+	return by
 }
 
 // noteDoorway records when an acquire of a fair lock joins the queue or takes the lock, for the property order.

@@ -308,9 +308,9 @@ func unknownCommand(args []string) string {
 }
 
 // Lacks reports whether an error has the refusal of a command that does not exist here, from a script or outside.
-// [Options].OnUnsupported also reports options, Lua functions and errors that the client hides.
+// Some clients strip the code ERR. [Options].OnUnsupported also reports options, Lua functions and hidden errors.
 func Lacks(text string) bool {
-	return strings.Contains(text, "ERR unknown command '") || strings.Contains(text, errScriptUnknown)
+	return strings.Contains(text, "unknown command '") || strings.Contains(text, errScriptUnknown)
 }
 
 func errArity(name string) string {

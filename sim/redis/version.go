@@ -17,8 +17,8 @@ type Version struct {
 }
 
 var releases = map[string][]string{
-	"redis":  {"7.0", "7.2", "7.4", "8.0", "8.2", "8.4", "8.6", "8.8"},
-	"valkey": {"7.2", "8.0", "8.1", "9.0", "9.1"},
+	"redis":  {"7.0", "7.2", "7.4", "8.0", "8.2", "8.4", "8.6", "8.8", "8.10", "8.12"},
+	"valkey": {"7.2", "8.0", "8.1", "9.0", "9.1", "9.2"},
 }
 
 // ParseVersion reads a flavour and release, such as "redis 8.8" or "valkey-9.1.0". An empty text is the zero Version.
@@ -35,7 +35,11 @@ func ParseVersion(text string) (Version, error) {
 	return Version{m[1] == "valkey", parseRelease(m[2]), patch}, nil
 }
 
-var versionSyntax = regexp.MustCompile(`^([a-z]+)[ :-]+(\d\.\d)(?:\.(\d\d?))?$`)
+var versionSyntax = regexp.MustCompile(`^([a-z]+)[ :-]+(\d\.\d\d?)(?:\.(\d\d?))?$`)
+
+// KnowsAllCommands reports whether a command that the simulated server refuses as unknown is so on the real one too.
+// It knows those up to Redis 8.8 and Valkey 9.1.
+func (v Version) KnowsAllCommands() bool { return v.release != 0 && !v.since(809, 902) }
 
 // never is the release of a feature that a flavour does not have.
 const never = 9999

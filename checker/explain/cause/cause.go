@@ -150,6 +150,7 @@ func (d *Data) Explain(v checker.Violation) Cause {
 	}
 	c.Exact = a.exactSignature(c, blamed)
 	c.Clauses = append(c.Clauses, a.vainAttempt(c.Clauses)...)
+	c.Clauses = append(c.Clauses, a.premises(c.Clauses)...)
 	c.Clauses = append(c.Clauses, a.preemptions()...)
 	c.FlawClauses = append(c.FlawClauses, a.uncitedFailure(c.Clauses)...)
 	if race := ThreadRace(d.History, c.Clauses); race != nil && Abort(d.History) == nil {

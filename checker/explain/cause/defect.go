@@ -40,7 +40,7 @@ func (c Cause) Defect(p checker.Property, v checker.Violation) Defect {
 	if c.Kind != nil {
 		name = c.Kind.nameIn(class)
 	}
-	about := cmp.Or(c.Headline(), string(p)+" is violated")
+	about := cmp.Or(c.Headline(), v.Text)
 	return Defect{Name: name, About: about, Source: c.Source, Signature: cmp.Or(c.Exact, Unattributed)}
 }
 

@@ -37,17 +37,18 @@ var (
 		id: "overlap/unlocked/lost",
 		steps: []step{
 			on(onZooKeeper, "Check that your own node still exists before you go on. Once it is gone, [stop]."),
+			on(isJob, "Check the result of each request for the lock. Unless it shows that the lock is still yours, "+
+				"[stop].").showing(noRenewalSeen),
 			otherwise("Check the result of each renewal. Once one is refused, or none has succeeded for a lease, [stop]."),
 		},
 		Why: "A refused renewal means that another client can hold the lock already.",
 	}
 
 	OverlapUnlockedRefused = define(Kind{
-		Name:  "overlap/unlocked/refused",
-		About: "the work runs although the lock was refused",
-		headlines: []step{
-			given(refusedRead, "the work runs without the lock, after a read that found another's"),
-		},
+		Name:         "overlap/unlocked/refused",
+		About:        "the work runs although the lock was refused",
+		presumes:     refusedWrite,
+		plain:        "the work runs without the lock, after a read that found another's",
 		needs:        when(has(Replied, refusal), has(Present), has(Unlocked)),
 		FixedInPlace: true,
 		Repair: &Repair{
@@ -84,11 +85,15 @@ var (
 	})
 
 	OverlapUnlockedOtherKey = define(Kind{
-		Name:  "overlap/unlocked/other-key",
-		About: "machines lock different keys",
-		needs: when(has(OtherKey)),
+		Name:     "overlap/unlocked/other-key",
+		About:    "machines lock different keys",
+		presumes: separateKeys,
+		plain:    "each machine has a key of its own and reads the others, and two go on at once",
+		needs:    when(has(OtherKey)),
 		Repair: &Repair{
 			steps: []step{
+				given(membership, "Two machines conclude from the keys of all that they have won. Compare only values that "+
+					"all of them read alike, or decide by one atomic request on a common key."),
 				on(nameHasHost, "Leave the host out of the lock's name: all machines must ask for the same one."),
 				on(nameHasTime, "Leave the date or time out of the lock's name, or round it to the period."),
 				otherwise("Build the lock's name in one place, and only from what the work is about, so that all callers ask " +
@@ -150,8 +155,10 @@ var (
 	}
 
 	OverlapOutlivedRenewalEnded = define(Kind{
-		Name:  "overlap/outlived/renewal-ended",
-		About: "renewals stop or fail before the work ends, and the lease runs out",
+		Name:     "overlap/outlived/renewal-ended",
+		About:    "renewals stop or fail before the work ends, and the lease runs out",
+		presumes: hasRenewer,
+		plain:    "the lease runs out during the work, and no renewal reaches the server",
 		needs: when(has(Replied), has(LeftAlone), has(Expired), has(Working)).
 			or(has(Renewed), has(LeftAlone), has(Expired), has(Working)),
 		Repair: renewUntilRelease,
@@ -161,19 +168,24 @@ var (
 		steps: append([]step{
 			on(shortTTL, sendTheLease),
 			given(renewerEnded, keepRenewing),
-		}, byActivity(
-			reconnectToRenew,
+			given(earlierFailure, keepRenewing),
+			on(isJob, "No renewal reaches the server. If the job has a renewer, let it outlive a failed connection and "+
+				"open a new one. Otherwise add one, or make the TTL and the declared {Lease} much longer than all the "+
+				"work of a call.").showing(noRenewalSeen),
+		}, byActivity(reconnectToRenew,
 			on(requestFailed, keepRenewing),
-			otherwise("Keep renewing until the release, also after an error. Start a new renewer for each hold, and do not "+
-				"let it end with the acquire."),
+			otherwise("Keep renewing until the release, also after an error. Start a new renewer for each hold, and do "+
+				"not let it end with the acquire."),
 			given(renewerHangs, "The renewer must outlive that error.").besides(),
 		)...),
 		Why: "One lost reply is normal. A renewer that ends on it lets the lease run out under a holder that is well.",
 	}
 
 	OverlapOutlivedNotRenewed = define(Kind{
-		Name:  "overlap/outlived/not-renewed",
-		About: "the work outlasts the lease, and nothing renews it in time",
+		Name:     "overlap/outlived/not-renewed",
+		About:    "the work outlasts the lease, and nothing renews it in time",
+		presumes: longWork,
+		plain:    "the work begins late in the lease, and nothing renews that in time",
 		needs: when(has(TTLSet), has(LeftAlone), has(Expired), has(Working)).
 			or(has(TTLSet), has(LeftAlone), has(Fault, ofKind(history.FaultFailOver)), has(Working)),
 		Repair: &Repair{
@@ -400,9 +412,11 @@ var (
 	})
 
 	StuckIdleNoRequest = define(Kind{
-		Name:   "stuck/idle/no-request",
-		About:  "the job is called, and no machine asks for the lock any more",
-		needs:  when(has(SentNothing, ofJob)),
-		Repair: resetLocalState,
+		Name:     "stuck/idle/no-request",
+		About:    "the job is called, and no machine asks for the lock any more",
+		presumes: neverGoesOn,
+		plain:    "the job is called, and no machine asks for the lock in time",
+		needs:    when(has(SentNothing, ofJob)),
+		Repair:   resetLocalState,
 	})
 )

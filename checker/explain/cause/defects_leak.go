@@ -23,8 +23,12 @@ var (
 	})
 	stopRenewerFirst = &Repair{
 		id: "stuck/leaked/renewed",
-		steps: only("Stop the renewal and its timers before the release, also if the release then fails, and whenever an " +
-			"acquire fails."),
+		steps: []step{
+			given(ownKeyInTheWay, heedOwnKey),
+			otherwise("Stop the renewal and its timers before the release, also if the release then fails, and whenever " +
+				"an acquire fails."),
+			given(hangs, "Also give the release a timeout.").besides(),
+		},
 		Why: "A renewer that outlives its hold keeps the key alive, or takes the release for a loss.",
 	}
 
@@ -152,6 +156,8 @@ var (
 			given(onlyRead, "The release only reads the [key]. Look for an error, an early return or a wrong comparison "+
 				"after that read."),
 			on(requestFailed, "Repeat a release whose request fails, or return its error."),
+			given(abortedTransaction, repeatTransaction),
+			on(severalServers, undoOnEveryServer),
 			otherwise(undoTheAcquire),
 		},
 		Why: "Whatever a release leaves still counts as a holder.",

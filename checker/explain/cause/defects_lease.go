@@ -16,11 +16,10 @@ var (
 			steps: []step{
 				given(lateStart, "Renew the lock, or check your clock, just before the work. Skip the work if the renewal "+
 					"fails, or if the rest of the lease is too short for it. "+orFence),
-				given(ignoredSignal, "If the real work ends when the event or signal that it is given is set, declare {Stops}: "+
-					"only then does the stand-in obey it. Otherwise make it do so, before the lease can have ended."),
 				on(isJob|onZooKeeper, stopWithTheSession+" Then declare {Stops}. "+orFence),
-				on(isJob, "Set a timer that does not wait for the renewals, and stop the work at a deadline: "+oneLeaseLater+" "+
-					"Then declare {Stops}. Or renew before each step that is shorter than the lease, and end at an error. "+orFence),
+				on(isJob, "Stop the work at a deadline, by a timer that waits for no request: "+oneLeaseLater+
+					" Then declare {Stops}. Or renew before each step that is shorter than the lease, and end at an error. "+
+					orFence),
 				on(onZooKeeper, "Give the holder a loss signal at a disconnect, and before the session can have expired, or "+
 					"give it a deadline."),
 				otherwise("Give the holder a deadline, or a loss signal at that time: " + oneLeaseLater),
@@ -265,10 +264,13 @@ var (
 	})
 
 	OverlapUnrenewedStopped = define(Kind{
-		Name:   "overlap/unrenewed/stopped",
-		Also:   LeaseClass,
-		About:  "renewal stops, or does not start in one hold, although none has failed",
-		needs:  when(has(NoRenewal), has(RenewerEnded)).or(has(NoRenewal), has(RenewalPeriod), lacks(WaitsAt), lacks(Fault)),
+		Name:     "overlap/unrenewed/stopped",
+		Also:     LeaseClass,
+		About:    "renewal stops, or does not start in one hold, although none has failed",
+		presumes: noFailedRenewal,
+		plain:    "renewal stops, or does not start in a later hold, after one has failed",
+		needs: when(has(NoRenewal), has(RenewerEnded)).
+			or(has(NoRenewal), has(RenewalPeriod), lacks(WaitsAt), lacks(Fault)),
 		Repair: renewUntilRelease,
 	})
 
@@ -287,6 +289,11 @@ var (
 			given(loopBlocked, unblockTheLoop),
 			on(sentInVain, "The last request for the key fails, or leaves its TTL as it was. Correct that request, or repeat "+
 				"it after a failure."),
+			given(earlierFailure, keepRenewing),
+			given(promptRenewal, "No renewal can make up for such a delay or pause, so the holder has to keep the time "+
+				"itself: [stop] "+oneLeaseLater),
+			given(renewsOften, "Other renewals come in time. Find what holds up or skips this one, such as the work, a slow "+
+				"request or an early return."),
 			otherwise("Renew every third of the lease, from a timer that neither the work nor a slow request can hold up."),
 		},
 		Why: "A renewal that is due near the end of the lease leaves no time for latency or a retry.",

@@ -71,8 +71,8 @@ var (
 		Repair: &Repair{
 			steps: []step{
 				on(longTTL, sendTheLease),
-				otherwise("Stop renewing and remove your own [key] whenever the loop does not lead, also after an acquire that " +
-					"failed."),
+				otherwise("Remove your own [key] whenever the loop does not lead, also after an acquire that failed."),
+				given(hasRenewer, "Stop renewing it then, too.").besides(),
 			},
 			Why: "No other machine can take over while the lock is held.",
 		},

@@ -213,14 +213,17 @@ var (
 	OverlapOverwrittenRelease = define(Kind{
 		Name:         "overlap/overwritten/release",
 		About:        "a release or cleanup writes to the key of another hold",
-		aboutWork:    "a release or cleanup writes to another call's lock",
+		aboutWork:    "a request after a piece of work writes to another call's lock",
 		needs:        when(has(Changed, by(ledger.Release, ledger.CleanUp))),
 		FixedInPlace: true,
 		Repair: &Repair{
 			steps: []step{
 				on(onZooKeeper, "Write only to a node of your own session, also during the release."),
 				on(inScript, "Let the script change the key only if it still has your token."),
-				otherwise("Write to the key only in a script that first checks your token, also during the release."),
+				given(workFollows, "Renew between the pieces of work with one script that sets the TTL only if the key still "+
+					"has your token, and stop if it has not."),
+				otherwise("Write to the key only in a script that first checks your token, whether it renews or releases " +
+					"the lock."),
 			},
 			Why: "The lease can end before the request arrives, and the key is then the next holder's.",
 		},

@@ -29,7 +29,8 @@ var (
 		Name:  "stuck/asleep/no-reply",
 		About: "a request gets no reply, and its call sends no other",
 		needs: when(has(Silent), has(Hung), has(Replied)).
-			or(has(Silent), has(Replied, givenUp), lacks(Disconnected), lacks(Gone), lacks(Returned), lacks(Faulted)),
+			or(has(Silent), has(Replied, givenUp), lacks(Disconnected), lacks(Gone), lacks(Returned), lacks(Faulted)).
+			or(has(Replied, by(ledger.Release)), has(Hung), has(Waited)),
 		Repair: &Repair{
 			steps: byActivity(
 				reconnectToAcquire,
@@ -126,11 +127,13 @@ var (
 	})
 	resetLocalState = &Repair{
 		id: "stuck/asleep/no-request",
-		steps: byActivity(
-			reconnectOrReset,
+		steps: append([]step{
+			on(isJob, "The call goes on by itself, but later than the job may take to recover. Shorten its pause, or "+
+				"declare that time as {Recovery}.").showing(goesOn),
+		}, byActivity(reconnectOrReset,
 			otherwise(resetTheFlags),
 			given(hangs, "Also reset any flag or mutex in a [finally].").besides(),
-		),
+		)...),
 		Why: "A flag or a mutex that an error leaves set keeps every later call from reaching the server.",
 	}
 
@@ -146,6 +149,16 @@ var (
 		Why:   "Waiters that retry at once load the server, and keep getting in each other's way.",
 	}
 
+	StuckRetryingOwnKey = define(Kind{
+		Name:  "stuck/retrying/own-key",
+		About: "an acquire takes the lock, asks for it again, and is refused by its own key",
+		needs: when(has(RefusedByOwnKey)),
+		Repair: &Repair{
+			steps: only(heedOwnKey),
+			Why:   "A request that takes a free lock fails on a key that exists, whoever has written that.",
+		},
+	})
+
 	StuckRetryingFreeLock = define(Kind{
 		Name:  "stuck/retrying/free-lock",
 		About: "waiters do not acquire the lock although its key is absent",
@@ -153,7 +166,7 @@ var (
 		Repair: &Repair{
 			steps: []step{
 				otherwise("Send a complete, new acquire in each attempt, and reconnect after an error."),
-				also(onRedis, "Send a script in full if the server does not know it."),
+				given(unknownScript, "Send a script in full if the server does not know it.").besides(),
 			},
 			Why: "A retry that reuses the state of a failed attempt fails in the same way.",
 		},

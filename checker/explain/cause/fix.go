@@ -1,7 +1,6 @@
 package cause
 
 import (
-	"cmp"
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/facts/subject"
@@ -83,10 +82,7 @@ func MistakeOf(name string, f Facts) Mistake {
 	return ""
 }
 
-// NoFix takes the place of advice if none fits.
-const NoFix = "No known fix fits; the counterexample has the facts."
-
-// Fix says what to change in a program that has a defect or a warning. It is "" if there is no such name.
+// Fix says what to change in a program that has a defect or a warning. It is "" if no advice fits.
 func (p Program) Fix(name string) string {
 	if RepairOf(name) == nil {
 		return ""
@@ -95,7 +91,7 @@ func (p Program) Fix(name string) string {
 	for _, v := range p.Choose(name) {
 		texts = append(texts, v.Text)
 	}
-	return cmp.Or(strings.Join(texts, " "), NoFix)
+	return strings.Join(texts, " ")
 }
 
 // Choose returns the variants that make up Fix: the first that suits the program, and then the extra ones that do.
@@ -140,7 +136,8 @@ func (p Program) repairOf(name string) *Repair {
 func UsualFix(name string, zooKeeper bool) string {
 	for _, s := range []*subject.Subject{subject.Lock, subject.Job, subject.Loop} {
 		p := Declared("", s, zooKeeper)
-		if p.traits &^= inGo; p.Fix(name) != NoFix {
+		p.traits &^= inGo
+		if p.Fix(name) != "" {
 			return p.Fix(name)
 		}
 	}

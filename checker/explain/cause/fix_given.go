@@ -27,12 +27,6 @@ func writtenBy(role ledger.Role) func(Facts) bool {
 	return func(f Facts) bool { return f.Find(Changed, role) != nil }
 }
 
-// refusalOnlyRead is true if the request that found the lock taken was a read, which is never refused.
-func refusalOnlyRead(f Facts) bool {
-	c := has(Replied, refusal).find(f.header, f.Clauses)
-	return c != nil && c.Request.OnlyReads()
-}
-
 func releaseSucceeded(f Facts) bool {
 	c := f.Find(Returned, ledger.Release)
 	return c != nil && c.Event.Type == history.OK

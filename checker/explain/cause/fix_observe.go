@@ -2,7 +2,6 @@ package cause
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -29,7 +28,7 @@ func ofClause(f Facts, c *Clause) traits {
 	case Stayed:
 		return ofLeftover(f, c)
 	case OtherKey:
-		return ofNames(c)
+		return ofNames(f, c)
 	case Unlocked:
 		return knewItHadNoLock.when(f.Has(Replied) && !h.Checks.FailsOpen && skipsRelease(f, c.Event))
 	case Declined, Unsuccessful:
@@ -114,7 +113,8 @@ func ofLease(f Facts, c *Clause) traits {
 		return v.Key == key && v.Exists() && v.TTLSet == v && v.By.IsRequest() && (v.Value.TTL-ttl).Abs() > ttl/10
 	})
 	late := f.Has(LeftAlone) && anyRequest(f, func(e *ledger.Entry) bool {
-		return e.Op == c.Request.Op && e.Op != ledger.None && e.Sent >= c.Request.Time+ttl && e.Addresses(key)
+		return e.Op == c.Request.Op && e.Op != ledger.None && e.Sent >= c.Request.Time+ttl && e.Addresses(key) &&
+			!slices.Equal(e.Stack, c.Request.Stack) && !e.OnlyReads() // another attempt to acquire is no renewal
 	})
 	return shortTTL.when(ttl > 0 && ttl < lease-lease/10) | wrongUnit.when(unit) | steadyTTL.when(!unit && !varies) |
 		relativeTTL.when(!c.Request.AbsoluteExpiry()) | renewsTooLate.when(late) | longTTL.when(ttl > 2*lease)
@@ -162,15 +162,13 @@ func ofLeftover(f Facts, c *Clause) (t traits) {
 		neverReleases.when(!tries && v.Value.Deadline != 0 && ended != nil && ended.Event.Error == "")
 }
 
-// timeInName matches a date, or a number that is too long for a host or a process.
-var timeInName = regexp.MustCompile(`\d{4}\D\d\d\D\d\d|\b\d{6,19}\b`)
-
-func ofNames(c *Clause) traits {
+func ofNames(f Facts, c *Clause) traits {
 	x, y := c.Value.Key, c.Member
 	if strings.ReplaceAll(x, c.Request.Client, c.Other.Client) == y {
 		return nameHasHost
 	}
-	return nameHasTime.when(!c.Value.IsNode() && timeInName.FindString(x) != timeInName.FindString(y))
+	now := f.LastEvent(c.Request.Sent, func(e *history.Event) bool { return e.Node == c.Request.Client && e.ByClient() })
+	return nameHasTime.when(!c.Value.IsNode() && now != nil && timeIn(x, now.Clock) != timeIn(y, now.Clock))
 }
 
 // releases lists what the call of an event sent for its lock after its work.

@@ -8,8 +8,13 @@ const (
 		"after an error."
 	releaseOnEveryPath = "Release after the work on every path, with the object that has acquired, and check the " +
 		"release's error."
-	undoTheAcquire = "Undo all that the call has acquired, on every path and on every server. Check the result of each " +
-		"request that does so, and repeat a transaction that is aborted."
+	undoTheAcquire = "Undo all that the call has acquired, on every path, and check the result of each request that " +
+		"does so."
+	undoOnEveryServer = "Undo what the call has acquired on every server, and on every path. Check the result of each " +
+		"request that does so."
+	repeatTransaction = "Repeat a transaction of the release if it is aborted."
+	heedOwnKey        = "The acquire has the lock after its first request, and a later one is refused by that key. " +
+		"Stop at the first success, or treat a key with your own token as acquired."
 	sendTheLease = "Send the declared lease as the TTL, in the acquire and in each renewal. Check its unit, a " +
 		"library's default, and that a renewal does not add to the TTL."
 	stopTheRenewer = "The lock is still renewed after the call has returned. Stop the renewer on every path, in a " +
@@ -56,6 +61,7 @@ func unlessReleased(missing ...step) []step {
 			"error, an early return or a wrong comparison between that read and the release.").fixes(FailedRelease),
 		on(sentInVain, correctTheRelease).fixes(FailedRelease),
 		on(releasedLate, "The release comes too late. Send it as soon as the work has ended.").fixes(FailedRelease),
+		on(partlyReleased|severalServers, undoOnEveryServer).fixes(FailedRelease),
 		on(partlyReleased, undoTheAcquire).fixes(FailedRelease),
 	}, missing...)
 }

@@ -64,7 +64,7 @@ var traitWords = []struct {
 	{releasedLate, "late-release", "the call's release removed the [key] only later"},
 	{noRelease, "no-release", "no request after the work could have removed the [key]"},
 	{nameHasHost, "host-in-name", "the names differ in the host"},
-	{nameHasTime, "time-in-name", "the names differ in a date or a long number"},
+	{nameHasTime, "time-in-name", "the names differ in the date or the time"},
 	{knewItHadNoLock, "skips-release", "the call returned no error and tried no release"},
 	{neverReleases, "never-releases", "no call tries to release"},
 	{delaysRetry, "delays-retry", "the call set a new TTL after its work"},
@@ -83,8 +83,6 @@ type sign struct {
 func cites(fact Fact, words string) *sign {
 	return &sign{string(fact), words, func(f Facts) bool { return f.Has(fact) }}
 }
-
-func gaveIgnoredSignal(f Facts) bool { return f.Log.IgnoredSignal }
 
 var (
 	loopBlocked    = cites(Starved, "the event loop was blocked")
@@ -119,7 +117,5 @@ var (
 	slowPolling    = &sign{"polls-slowly", "the waiter polls, and did try again later", pollsSlowly}
 	failedRenewal  = &sign{"failed-renewal", "a renewal had failed or got no reply", renewalFailed}
 	lastFailed     = &sign{"last-failed", "the last request to a server failed or got no reply", endedInFailure}
-	ignoredSignal  = &sign{"ignored-signal", "the work is given a signal, and {Stops} is not declared", gaveIgnoredSignal}
-	refusedRead    = &sign{"only-read", "the refused request only read", refusalOnlyRead}
 	lostCounter    = &sign{"lost-counter", "the server lost the counter", counterLost}
 )

@@ -143,9 +143,20 @@ func (a *analysis) sharedLock(first, second *history.Event) []Clause {
 		}
 		first, second = second, first
 	}
+	if a.wasRefusedBy(locks[0], second) {
+		return nil
+	}
 	c := a.entered(SharedLock, second)
 	c.Value, c.Other = locks[0], locks[0].Writer
 	return []Clause{c, a.working(first)}
+}
+
+// wasRefusedBy reports whether a call had tried to take a key with a token of its own before its work, in vain.
+func (a *analysis) wasRefusedBy(key *ledger.Version, work *history.Event) bool {
+	call := a.callOf(a.onBehalf(work))
+	last := ledger.Last(a.forLock(a.sentBetween(call.Process, call.Time-1, work.Time)))
+	return last != nil && last.Process == call.Process && triesToWrite(last, key.Key) && last.Versions == nil &&
+		last.Answered(work.Time) && !slices.Contains(last.Args, key.Value.Data)
 }
 
 func isReturn(e *history.Event) bool { return e.F == history.Return }

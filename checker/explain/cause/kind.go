@@ -16,7 +16,7 @@ type Kind struct {
 	Name string
 	// Also is a second class of violations with which the same cause and detail occur, or "".
 	Also Class
-	// About is the headline. It may say only what each alternative of needs shows.
+	// About is the headline. It may say only what each alternative of needs shows, and what it presumes.
 	About string
 	// Repair is shared with other kinds only if one change removes them all.
 	Repair *Repair
@@ -26,10 +26,11 @@ type Kind struct {
 
 	// aboutWork replaces About for a job or a loop, which has calls, and no holds or methods.
 	aboutWork string
-	// headlines say more than About. The first whose premises the run shows replaces it.
-	headlines []step
-	needs     alternatives
-	flaw      Flaw
+	// presumes is a further premise of the headline; nil = none. A run that does not show it gets plain instead.
+	presumes *sign
+	plain    string
+	needs    alternatives
+	flaw     Flaw
 }
 
 func define(k Kind) *Kind {
@@ -73,11 +74,8 @@ func (k *Kind) In(class Class) Set {
 
 // headline words the kind for one run.
 func (k *Kind) headline(f Facts) string {
-	if k.headlines != nil {
-		p := Observed(f)
-		if i := slices.IndexFunc(k.headlines, p.suits); i >= 0 {
-			return p.spell(k.headlines[i].text)
-		}
+	if k.presumes != nil && !k.presumes.holds(f) {
+		return k.plain
 	}
 	return k.aboutFor(subject.Of(f.header))
 }

@@ -32,6 +32,7 @@ var table = []*Kind{
 	StuckOpenPolling, StuckOpenSilent, StuckAsleepNoReply, StuckAsleepNoConnection, StuckAsleepSession,
 	StuckLostServer, StuckAsleepWrongNode, StuckAsleepNotified, StuckAsleepMissedRelease, StuckAsleepNoRetry,
 	StuckAsleepNoRequest, StuckRetryingLivelock, StuckRetryingFreeLock, StuckRetryingRelease, StuckDeadlockKeyOrder,
+	StuckRetryingOwnKey,
 
 	ErrorsHandleFailedRelease, ErrorsHandleLostHold, ErrorsHandleFailedAcquire, QueryAnsweredLocally,
 	QueryAnsweredMisread, QueryAnsweredAfterError, ErrorsNeedlessOwnLease, ErrorsNeedlessAcquire,

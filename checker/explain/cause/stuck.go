@@ -14,6 +14,9 @@ func (a *analysis) stuck() []Clause {
 	if a.v.Kind != checker.KindStuck && a.v.Kind != checker.KindPending {
 		a.v.Processes = a.waiters() // the violation names who left something behind
 	}
+	if hung := a.hungRelease(); hung != nil {
+		return hung
+	}
 	if endless := a.endlessCall(); endless != nil {
 		return a.first(a.endlessRelease, func() []Clause { return endless })
 	}
@@ -21,7 +24,7 @@ func (a *analysis) stuck() []Clause {
 		return a.first(a.endlessRelease, a.unanswered, a.takenForNobody)
 	}
 	clauses := a.first(a.endlessRelease, a.leaked, a.asleep, a.leftInQueue, a.leakedOnMinority, a.unanswered, a.silent,
-		a.takenForNobody)
+		a.takenForNobody, a.ownKey)
 	if clauses != nil { // behind a leftover, too, waiters come and go
 		return a.withRefusals(clauses)
 	}

@@ -63,7 +63,7 @@ func Of(h *history.History, v checker.Violation, facts []cause.Clause, all []cau
 	}
 	waits := s.Effect == Blocked
 	if delay, ends := delayOf(h, v, facts); waits && ends {
-		s.Effect, s.Delay = Delayed, delay
+		s.Effect, s.Delay, s.Lease = Delayed, delay, measureOf(h, v)
 	}
 	for _, other := range all {
 		effect := effectOf(other.Violation)
@@ -77,10 +77,24 @@ func Of(h *history.History, v checker.Violation, facts []cause.Clause, all []cau
 	return s
 }
 
+// measureOf is the longest lease that the program uses on purpose. A skipped period lasts as long as it is declared to.
+func measureOf(h *history.History, v checker.Violation) time.Duration {
+	switch {
+	case v.Kind == checker.KindSkippedPeriod:
+		return 0
+	case h.Header.Checks != nil:
+		return max(h.Header.Lease, h.Header.Checks.LongestLease)
+	}
+	return h.Header.Lease
+}
+
 // delayOf says whether a wait has an end. A run can be over before a TTL is, so the key in the way is asked first.
 func delayOf(h *history.History, v checker.Violation, facts []cause.Clause) (delay time.Duration, ends bool) {
 	if i := slices.IndexFunc(facts, func(c cause.Clause) bool { return c.Fact == cause.Stayed }); i >= 0 {
 		return stayOf(facts[i], v)
+	}
+	if i := slices.IndexFunc(facts, func(c cause.Clause) bool { return c.Fact == cause.WentOn }); i >= 0 {
+		return facts[i].To - v.From, true
 	}
 	if v.Kind == checker.KindSkippedPeriod {
 		return h.Header.Job.Every, true

@@ -76,6 +76,8 @@ type Severity struct {
 	Effect Effect `json:"effect"`
 	// Delay is how long the effect Delayed lasts.
 	Delay time.Duration `json:"delay,omitzero"`
+	// Lease is that of the run, if a longer Delay is measured by it.
+	Lease time.Duration `json:"lease,omitzero"`
 	// Needs is "" if the run left no record of its faults.
 	Needs Precondition `json:"needs,omitempty"`
 	// Fault words the precondition, as in "a pause". Length is that of a severe fault.
@@ -87,13 +89,17 @@ type Severity struct {
 	Beside Effect `json:"beside,omitempty"`
 }
 
-// longDelay is the delay from which an operator would step in, as for a lock that never expires.
-const longDelay = time.Hour
+// A delay of longDelay, or of manyLeases, makes an operator step in, as for a lock that never expires.
+const (
+	longDelay  = time.Hour
+	manyLeases = 20
+)
 
 // Level is "" for an effect that this release does not know.
 func (s Severity) Level() Level {
 	rank := slices.Index(effects, s.Effect)
-	harmful := rank <= slices.Index(effects, Unprotected) || s.Delay >= longDelay
+	harmful := rank <= slices.Index(effects, Unprotected) || s.Delay >= longDelay ||
+		s.Lease > 0 && s.Delay >= manyLeases*s.Lease
 	switch unprovoked := s.Needs.Compare(Preemption) <= 0; {
 	case rank < 0:
 		return ""
@@ -169,7 +175,7 @@ func (s Severity) Eased(smaller Severity) Severity {
 func (s Severity) Restated(run Severity) (_ Severity, keepsLevel bool) {
 	for _, own := range []Severity{run, run.OfRun()} {
 		if place(effects, own.Effect) < place(effects, s.Effect) {
-			own.Effect, own.Delay = s.Effect, s.Delay
+			own.Effect, own.Delay, own.Lease = s.Effect, s.Delay, s.Lease
 		}
 		if place(levels, own.Level()) <= place(levels, s.Level()) {
 			return own, true

@@ -22,6 +22,8 @@ func TestLevels(t *testing.T) {
 		{Severity{Effect: Duplicate, Needs: SevereFault}, Medium, true},
 		{Severity{Effect: Delayed, Delay: time.Minute, Needs: NoFault}, Medium, true},
 		{Severity{Effect: Delayed, Delay: time.Minute, Needs: FailedCall}, Low, true},
+		{Severity{Effect: Delayed, Delay: time.Minute, Lease: time.Second, Needs: FailedCall}, High, false},
+		{Severity{Effect: Delayed, Delay: time.Minute, Lease: 30 * time.Second, Needs: FailedCall}, Low, true},
 		{Severity{Effect: Delayed, Needs: FailedCall, Beside: WrongData}, Low, false},
 		{Severity{Effect: Leak}, Low, true},
 		{Severity{}, "", false},

@@ -75,7 +75,7 @@ func AsWrite(ctx context.Context) context.Context { return context.WithValue(ctx
 // IsWrite reports whether AsWrite has made ctx.
 func IsWrite(ctx context.Context) bool { return ctx.Value(writeKey{}) != nil }
 
-// SignalSink is a StandIn that is told when the work gets a signal to stop, and the job does not declare Stops.
+// SignalSink is a StandIn that is told when the signal of a work is set, and Stops is neither true nor false.
 type SignalSink interface{ SignalIgnored() }
 
 // LoopSink is a StandIn that is told while code blocks an event loop that has other tasks or timers.

@@ -245,6 +245,12 @@ var checks = map[cause.Fact]func(claim) bool{
 	cause.NoSession:    claim.noSession,
 	cause.OldToken:     claim.oldToken,
 
+	cause.RefusedByOwnKey: func(c claim) bool {
+		return c.other == c.by && c.made.Before == nil && c.other.Call == c.request.Call && c.request.Changes == nil &&
+			c.other.Arrived <= c.request.Sent && slices.Equal(c.other.Args, c.request.Args)
+	},
+	cause.WentOn: func(c claim) bool { return c.To > 0 && c.log.WentOn[c.Event.Index] == c.To },
+
 	cause.NeverRenewed: func(c claim) bool { return c.Header.Renews && !c.any(c.renews) },
 	cause.NoRenewal:    func(c claim) bool { return !c.renewedBefore(c.To) && c.hold().End == c.To },
 	cause.NextRenewal: func(c claim) bool {

@@ -62,7 +62,7 @@ func optionsOf(h *history.Header) map[string]bool {
 	case h.Job != nil:
 		return map[string]bool{
 			"lease": true, "every": h.Job.Every > 0, "failsopen": h.Checks.FailsOpen, "stops": h.Job.Stops,
-			"fenced": h.Job.Fenced,
+			"fenced": h.Job.Fenced, "recovery": false,
 		}
 	case h.Loop != nil:
 		return map[string]bool{"lease": true, "within": true, "restarts": h.Loop.Restarts > 0}

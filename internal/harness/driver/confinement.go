@@ -41,7 +41,8 @@ func serveConfined(t *testing.T, lock impl.Entry) error {
 		temporary = filepath.Dir(temporary) // it has the test's other temporary directories too
 	}
 	guard.Enforce(confine.NewPolicy(append([]string{temporary}, lock.Writable...), func(a confine.Access) {
-		if process := running.Load(); process != nil {
+		// A goroutine of the test, such as an exporter of metrics, is refused too, but that says nothing about a run.
+		if process := running.Load(); process != nil && sim.IsInSystemCall() {
 			process.Refuse(a.Refusal("Writable"))
 		}
 	}))

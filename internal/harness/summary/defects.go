@@ -50,13 +50,32 @@ func Defects(all []decide.Defect, rows []*campaign.Row, verbose bool) string {
 		for _, line := range details(d, verbose) {
 			fmt.Fprintf(&text, "   %s\n", visible.Line(line))
 		}
-		table.Wrap(&text, "   fix: ", "        ", Fix(d))
+		if Fix(d) != "" {
+			table.Wrap(&text, "   fix: ", "        ", Fix(d))
+		}
 		if _, code := repair.CodeFor(d.Name, d.Row.Scenario.Server == scenarios.ZooKeeperMachine); code != "" {
 			fmt.Fprintf(&text, "   code: %s\n", visible.Line(explainCommand(d)))
 		}
 		writeConsequences(&text, d, under(all, d), verbose)
 	}
+	if seeds >= manySeeds && failsNearlyAll(rows, seeds) {
+		text.WriteString("\nNearly every seed fails, and each is named by one defect. More can show once these are fixed.\n")
+	}
 	return strings.TrimSuffix(text.String(), "\n")
+}
+
+const manySeeds = 10
+
+func failsNearlyAll(rows []*campaign.Row, seeds int) bool {
+	failing := 0
+	for _, row := range rows {
+		named := 0
+		for _, d := range row.Defects {
+			named += d.Seeds
+		}
+		failing += min(named, row.Ran)
+	}
+	return 10*failing >= 9*seeds
 }
 
 func details(d decide.Defect, verbose bool) (lines []string) {
@@ -77,7 +96,7 @@ func details(d decide.Defect, verbose bool) (lines []string) {
 // writeConsequences lists the defects under one. That its fix removes them is an inference, so each keeps its own.
 func writeConsequences(out io.Writer, d decide.Defect, consequences []decide.Defect, verbose bool) {
 	var lines []string
-	fixes := []string{"", cause.NoFix, Fix(d)}
+	fixes := []string{"", Fix(d)}
 	for _, other := range consequences {
 		line := "also shows as " + other.Name
 		if !cause.HasCause(other.Name) {

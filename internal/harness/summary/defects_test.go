@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -20,7 +19,7 @@ func TestFoldedDefectKeepsItsOwnFix(t *testing.T) {
 	}
 	text := Defects([]decide.Defect{
 		defect(head, "", "First."), defect("stuck/leaked/crash", head, "First."),
-		defect("stuck/leaked/refreshed", head, "Second."), defect("stuck/unknown/stuck", head, cause.NoFix),
+		defect("stuck/leaked/refreshed", head, "Second."), defect("stuck/unknown/stuck", head, ""),
 	}, []*campaign.Row{row}, false)
 	const want = `   fix: First.
    code: picklock explain stuck/leaked/no-ttl --server redis

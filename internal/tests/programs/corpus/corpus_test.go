@@ -72,6 +72,7 @@ func testRows(t *testing.T, chosen func(row) bool) {
 		checkCallIDs(t, res)
 		r.checkWording(t, res)
 		checkFixIsExplained(t, res)
+		r.record(t, res)
 		if r.bug != "" && *twinsFlag {
 			if err := r.checkTwin(t, w, setup); err != nil {
 				t.Error(err)

@@ -11,6 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/dev/threshold"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
+	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/internal/tests/programs/generated/point"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -93,7 +94,7 @@ var fixedBugs = map[cause.Mistake]string{
 
 func fits(bug point.Bug, d decide.Defect) bool {
 	_, mistake := cause.CutMistake(d.Signature)
-	return bug.NamedBy(d.Name) && d.Fix != cause.NoFix &&
+	return bug.NamedBy(d.Name) && summary.Fix(d) != "" &&
 		(mistake == "" || slices.Contains(strings.Fields(fixedBugs[mistake]), strings.TrimPrefix(bug.Word, "bug-")))
 }
 

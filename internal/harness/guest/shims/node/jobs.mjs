@@ -23,14 +23,23 @@ function lockKeys(...patterns) {
 }
 
 /**
- * Finds the signal that the work obeys: an argument, or the property signal of one.
+ * Does the work with its signal: an argument, or the property signal of one.
  * @param {any[]} args
- * @param {unknown} stops whether the job declares that option
+ * @param {unknown} stops that option of the job
+ * @returns {Promise<void>}
  */
-function signalIn(args, stops) {
+function workWith(args, stops) {
   const signal = args.flatMap((arg) => [arg, arg?.signal]).find((value) => value instanceof AbortSignal);
-  if (signal && !stops) machine.send('ignored 0');
-  return stops ? signal : undefined;
+  if (stops) return work(signal);
+  const done = work();
+  if (signal && stops === undefined) {
+    const report = () => machine.send('ignored 0');
+    const forget = () => signal.removeEventListener('abort', report);
+    if (signal.aborted) report();
+    signal.addEventListener('abort', report);
+    return done.finally(forget);
+  }
+  return done;
 }
 
 /**
@@ -78,7 +87,7 @@ export async function construct(id, [encoded, ...fields]) {
     const options = optionsOf(exports, name);
     const m = {
       ...machineOf(fields),
-      work: (/** @type {unknown[]} */ ...args) => work(signalIn(args, options.stops)),
+      work: (/** @type {unknown[]} */ ...args) => workWith(args, options.stops),
       duty: async () => machine.send(`duty 0 ${tracedSite()}`),
       store: newStore(),
       lockKeys,

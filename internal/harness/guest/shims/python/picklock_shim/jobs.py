@@ -68,7 +68,7 @@ class _Done(Coroutine[None, None, None]):
 class Machine(calls.Machine):
     """The argument of the constructor of a job or a leader loop."""
 
-    _stops: bool
+    _stops: object  # as the class declares it; None if it does not
     _are_async: list[bool]  # the entry points
     store: Store
     _verb: str = "work"
@@ -111,28 +111,34 @@ class Machine(calls.Machine):
         import asyncio  # after the replacements
 
         signals = [value for value in arguments if isinstance(value, threading.Event | asyncio.Event)]
-        if signals and not self._stops:
+        return [] if self._stops is False else signals
+
+    def _is_stopped(self, signals: list[Any]) -> bool:
+        return self._stops is True and any(signal.is_set() for signal in signals)
+
+    def _await_end(self, is_over: Callable[[], object], signals: list[Any]) -> None:
+        scheduler.block(lambda: is_over() or any(signal.is_set() for signal in signals))
+        if not is_over() and self._stops is not True:
             scheduler.machine.send("ignored 0")
-            return []
-        return signals
+            scheduler.block(is_over)
 
     def work_sync(self, /, *args: object, **options: object) -> None:
         signals = self._signals(*args, *options.values())
-        if not any(signal.is_set() for signal in signals):
+        if not self._is_stopped(signals):
             with _Entry(self._verb) as entry:
-                scheduler.block(lambda: entry.result or any(signal.is_set() for signal in signals))
+                self._await_end(lambda: entry.result, signals)
 
     async def work_async(self, /, *args: object, **options: object) -> None:
         import asyncio
 
         signals = self._signals(*args, *options.values())
-        if any(signal.is_set() for signal in signals):
+        if self._is_stopped(signals):
             return
         loop, over = asyncio.get_running_loop(), asyncio.Event()
         with _Entry(self._verb) as entry:
 
             def watch() -> None:
-                scheduler.block(lambda: entry.result or over.is_set() or any(signal.is_set() for signal in signals))
+                self._await_end(lambda: entry.result or over.is_set(), signals)
                 if not over.is_set() and not loop.is_closed():
                     loop.call_soon_threadsafe(over.set)
 
@@ -161,7 +167,7 @@ class Handle(calls.Handle):
             handlers.observe_invariant(cls)
         self._calls = self._declared_calls(cls) or [("run",)]
         self._are_async = [inspect.iscoroutinefunction(getattr(cls, entry)) for entry, *_ in self._calls]
-        stops = getattr(cls, "stops", False) is True
+        stops = getattr(cls, "stops", None)
         machine = Machine(**vars(on), _stops=stops, _are_async=self._are_async, store=Store())
         try:
             self._instantiate(call, lambda: cls(machine), any(self._are_async))
