@@ -323,11 +323,18 @@ func heldMutex(dump string) (function string) {
 	return function
 }
 
-// IsInSystemCall reports whether a goroutine of some world is in a system call, or waits for a child process.
-func IsInSystemCall() bool {
-	return slices.ContainsFunc(lockcode.Goroutines(stack(true)), func(g lockcode.Goroutine) bool {
-		return g.Bubble != "" && g.State == "syscall"
-	})
+// IsAccessFromOutside reports whether a goroutine outside the worlds is connecting or opening a file, while none inside
+// them is in a system call.
+func IsAccessFromOutside() (found bool) {
+	for _, g := range lockcode.Goroutines(stack(true)) {
+		if g.State == "syscall" && g.Bubble != "" {
+			return false
+		}
+		found = found || g.State == "syscall" && slices.ContainsFunc(g.Frames, func(f runtime.Frame) bool {
+			return f.Function == "syscall.connect" || f.Function == "syscall.openat"
+		})
+	}
+	return found
 }
 
 func stack(all bool) string {

@@ -1,28 +1,36 @@
 package sim
 
 import (
+	"os"
+	"path/filepath"
 	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
 )
 
-func TestOnlyCallsInABubbleCount(t *testing.T) {
-	pipe := make([]int, 2)
-	if err := syscall.Pipe(pipe); err != nil {
+func TestAccessFromOutside(t *testing.T) {
+	fifo := filepath.Join(t.TempDir(), "fifo") // opening it blocks until the other end is opened
+	if err := syscall.Mkfifo(fifo, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	defer syscall.Close(pipe[0])
-	read := func(*testing.T) { _, _ = syscall.Read(pipe[0], make([]byte, 1)) }
-	go read(t)
-	if IsInSystemCall() {
-		t.Error("a goroutine outside any bubble counts")
+	open := func(flag int) {
+		if f, err := os.OpenFile(fifo, flag, 0); err == nil {
+			f.Close()
+		}
+	}
+	if IsAccessFromOutside() {
+		t.Error("an access is found although there is none")
+	}
+	go open(os.O_RDONLY)
+	for !IsAccessFromOutside() {
+		time.Sleep(time.Millisecond)
 	}
 	go func() {
-		for !IsInSystemCall() {
+		for IsAccessFromOutside() { // until the goroutine of the bubble has entered its call
 			time.Sleep(time.Millisecond)
 		}
-		syscall.Close(pipe[1]) // ends both reads
+		open(os.O_WRONLY)
 	}()
-	synctest.Test(t, read)
+	synctest.Test(t, func(*testing.T) { open(os.O_RDONLY) })
 }

@@ -219,7 +219,10 @@ func openReplay(t *testing.T, file string) {
 	formatLines := regexp.MustCompile(`(?m)^(\w+ replay 2|scenario .*|idle-rounds .*|reply-timeout .*)\n`)
 	stored := formatLines.ReplaceAllString(read(t, file), "")
 	if replay.Scenario.Unexcused && strings.Contains(filepath.ToSlash(file), "/compare/") {
-		stored = strings.Replace(stored, "holds mutual-exclusion\n", "", 1) // a gate's verdict on a bad run of the table
+		// A gate's verdict on a bad run of the table is kept only if it is an overlap.
+		if replay.Wanted.Property == "" {
+			stored = regexp.MustCompile(`(?m)^(holds|violated|kind) .*\n`).ReplaceAllString(stored, "")
+		}
 	}
 	expectLinesKept(t, stored, replay.String())
 }

@@ -119,9 +119,6 @@ func writeModule(t *testing.T, dir string) {
 // needsExactRetransmission lost its overlap when seeds began to draw TCP's timers. Its history still shows it.
 const needsExactRetransmission = "3066aaff/compare/catching-up/replay.txt"
 
-// needsCountedTokens is of a lock whose tokens no longer repeat by default.
-const needsCountedTokens = "006e92f2/compare/failover/replay.txt"
-
 // TestStoredRunsKeepTheirResults replays each stored run. Its trace may have changed.
 func TestStoredRunsKeepTheirResults(t *testing.T) {
 	long.ForChange(t)
@@ -136,12 +133,6 @@ func TestStoredRunsKeepTheirResults(t *testing.T) {
 			case file == needsExactRetransmission:
 				r.expect(cli.ExitExpected, "^violation not reproduced: mutual-exclusion", args...)
 				r.expect(cli.ExitViolation, "", "check", path.Join(path.Dir(name), "history.jsonl"))
-			case file == needsCountedTokens:
-				r.expect(cli.ExitExpected, "^violation not reproduced: token-order", args...)
-				scenario := filepath.Join(r.dir, path.Dir(name), "scenario.yaml")
-				before, _, _ := strings.Cut(read(t, scenario), "\nimplementations:")
-				write(t, scenario, before+"\nimplementations: {redis/getset-repaired: {knobs: {tokens: counter}}}\n")
-				r.expect(cli.ExitViolation, "^violation reproduced: ", args...)
 			case path.Base(file) == "shrunk.txt":
 				r.expect(cli.ExitViolation, "^the (run|result) is as", args...)
 			case strings.Contains(text, "\nholds ") && !strings.Contains(file, "/compare/"): // those of the table are bad runs

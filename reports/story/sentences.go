@@ -336,7 +336,7 @@ var sentences = map[cause.Fact]sentence{
 			w.value(w.Request.Reply), w.Request.Time)
 	}},
 	cause.WentOn: {weight: 1, say: func(w wording) string {
-		return w.say("%s sent a request again after the run, and its call had returned by %s", w.thread(), w.To)
+		return w.say("%s began the work only after the run, by %s", w.thread(), w.To)
 	}},
 	cause.Hung: {say: func(w wording) string {
 		if w.Request.IsHandshake() {

@@ -10,6 +10,7 @@ var productive = []string{
 	"production-reentry", "slow-renewal", "extend-late", "slow-clock", "permits-per-call", "downgrade",
 	"early-expiry", "eviction", "late-start", "takeover", "lost-release", "try-faults", "ensemble-behind",
 	"busy-waiting", "server-away", "prompt", "refused-writes", "mixed-leases",
+	"job-longest", // it shows too short a lease without a fault, and so with the plainest cause
 }
 
 // productiveRank is lower for a scenario that should run sooner.

@@ -52,7 +52,7 @@ func (c *testCase) checkProperties(rec *recording) *Outcome {
 		o.Err = errors.New(o.Verdicts[i].Why)
 	}
 	if rec.mayRestOnIgnoredSignal() {
-		return rec.endUnsupported("the job has set the signal that it gave to its work: declare `stops` as true if the " +
+		return rec.endUnsupported("the signal of the work was set while it ran: declare `stops` as true if the " +
 			"real work ends then, and otherwise as false")
 	}
 	if o.CutShort != "" { // warnings and liveness need the whole run

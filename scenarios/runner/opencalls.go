@@ -36,8 +36,6 @@ type openCall struct {
 	served time.Duration
 	// silences counts the searches that have found a moment at which nothing worked for it.
 	silences int
-	// asked is how many requests it had sent by the end of the workload.
-	asked int64
 }
 
 // awaitOpenCalls lets the world go on. Open calls are overdue if all of them outlast the patience or the events.
@@ -107,7 +105,7 @@ func (r *run) awaitOpenCalls() {
 	}
 }
 
-// noteCallsThatWentOn tells the explanation which calls of a job were only asleep.
+// noteCallsThatWentOn tells the explanation which calls of a job were only asleep: they have worked since.
 func (r *run) noteCallsThatWentOn(open []openCall) {
 	log := r.recording.outcome.Evidence
 	if log == nil {
@@ -115,7 +113,7 @@ func (r *run) noteCallsThatWentOn(open []openCall) {
 	}
 	log.WentOn = map[int64]time.Duration{}
 	for _, call := range open {
-		if call.ID != 0 && !call.IsUnderWay() && call.Requests > call.asked {
+		if call.ID != 0 && !call.IsUnderWay() && (call.by.calls.Holds || call.Current() != call.Call) {
 			log.WentOn[call.ID] = r.world.Now()
 		}
 	}
@@ -148,7 +146,7 @@ func (r *run) openCalls() (open []openCall) {
 	}
 	for _, c := range r.clients {
 		if call := c.calls.Latest(); call != nil && call.Index > 0 && call.IsUnderWay() && !c.calls.Dead {
-			open = append(open, openCall{Call: call, by: c, asked: call.Requests})
+			open = append(open, openCall{Call: call, by: c})
 		}
 	}
 	return open

@@ -143,6 +143,9 @@ var (
 	stopAtDeadline = &Repair{
 		id: "overlap/outlived/not-stopped",
 		steps: []step{
+			given(loopBlocked, unblockTheLoop),
+			on(isJob, "No fault keeps the job from renewing, and no renewal comes within the TTL. Renew every third of it, "+
+				"or make it longer than the work. The work must still stop if that fails.").showing(unhindered),
 			on(onZooKeeper, stopWithTheSession),
 			on(errorReply, "Correct the renewal, or handle the error that it gets. If none succeeds for a lease, [stop]."),
 			given(endedEarly, "The hold ends because no renewal has completed. Give a renewal time for its reply, but well "+
@@ -157,8 +160,8 @@ var (
 	OverlapOutlivedRenewalEnded = define(Kind{
 		Name:     "overlap/outlived/renewal-ended",
 		About:    "renewals stop or fail before the work ends, and the lease runs out",
-		presumes: hasRenewer,
-		plain:    "the lease runs out during the work, and no renewal reaches the server",
+		presumes: renewerGone,
+		plain:    "the lease runs out during the work, and no renewal reaches the server in time",
 		needs: when(has(Replied), has(LeftAlone), has(Expired), has(Working)).
 			or(has(Renewed), has(LeftAlone), has(Expired), has(Working)),
 		Repair: renewUntilRelease,
@@ -166,9 +169,12 @@ var (
 	renewUntilRelease = &Repair{
 		id: "overlap/outlived/renewal-ended",
 		steps: append([]step{
+			on(shortTTL, sendTheLease+" "+inRenewalsToo).showing(hasRenewer),
 			on(shortTTL, sendTheLease),
 			given(renewerEnded, keepRenewing),
 			given(earlierFailure, keepRenewing),
+			given(renewsInline, "The call renews between the pieces of its work, and too seldom. Renew before each piece, or "+
+				"make the TTL longer than the work between two renewals."),
 			on(isJob, "No renewal reaches the server. If the job has a renewer, let it outlive a failed connection and "+
 				"open a new one. Otherwise add one, or make the TTL and the declared {Lease} much longer than all the "+
 				"work of a call.").showing(noRenewalSeen),

@@ -185,6 +185,7 @@ var (
 			on(wrongUnit, "The TTL is far from the lease, so check its unit. EX and EXPIRE take seconds, and PX and PEXPIRE "+
 				"take milliseconds."),
 			otherwise(sendTheLease),
+			on(onRedis, inRenewalsToo).showing(hasRenewer).besides(),
 			also(steadyTTL, "If the TTL is right, correct {Lease}."),
 		},
 		Why: "With a shorter TTL the lock ends under its holder, and with a longer one a crash blocks the others for that " +
@@ -201,8 +202,8 @@ var (
 		id: "overlap/expired/late-start",
 		steps: []step{
 			given(failedRenewal, "Move the deadline only when a renewal has succeeded."),
-			otherwise("Count the lease from before the request was sent, and end the hold earlier than the server does. " +
-				"Leave a margin for drift, such as 1 % of the lease. " + refuseLateGrant),
+			otherwise("Count the lease from before the request was sent. With a margin for drift, such as 1 % of the " +
+				"lease, the hold then ends before the key does. " + refuseLateGrant),
 		},
 		Why: "The TTL runs from the execution of the request, and its reply can take any time.",
 	}
@@ -285,6 +286,7 @@ var (
 		id: "unrenewed/too-late",
 		steps: []step{
 			on(otherToken, matchTheToken),
+			on(shortTTL, sendTheLease+" "+inRenewalsToo).showing(hasRenewer),
 			on(shortTTL, sendTheLease),
 			given(loopBlocked, unblockTheLoop),
 			on(sentInVain, "The last request for the key fails, or leaves its TTL as it was. Correct that request, or repeat "+

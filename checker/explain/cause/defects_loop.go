@@ -27,7 +27,7 @@ var (
 				on(onZooKeeper, "Do the duty only after an acquire has succeeded, and check before each one that your node "+
 					"still exists. Stop at an error or a disconnect, and then acquire again.").fixes(NotHeld),
 				on(renewedForeign, "Renew with one script that sets the TTL only if the key still has your token, as a "+
-					"library's own method does, and step down if it is refused.").fixes(NotHeld),
+					"library's own method does. Its refusal is the signal to step down.").fixes(NotHeld),
 				on(wasRefused, "Check the result of each acquire and renewal. After a refusal, do no duty until a new acquire "+
 					"has succeeded.").fixes(NotHeld),
 				on(requestFailed, "The last request has failed or has had no reply. Before each duty, check that the last "+

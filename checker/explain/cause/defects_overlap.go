@@ -161,7 +161,7 @@ var (
 			given(inBackground, "Let the cited request write only in a script that checks its own token, or remove it. If a "+
 				"hold has started it, stop it when that hold ends."),
 			otherwise("Renew with one script that sets the TTL only if the key still has your token, as a library's own " +
-				"method does, and treat any other result as the loss of the lock. " + lostWithoutReply),
+				"method does. Any other result of it is the loss of the lock. " + lostWithoutReply),
 		},
 		Why: "After a pause the key can be another's. A plain EXPIRE or SET succeeds on it, and hides the loss.",
 	}

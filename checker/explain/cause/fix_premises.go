@@ -15,6 +15,9 @@ import (
 // These premises are about what the code does anywhere in the run, and not only in the clauses of its violation.
 var (
 	hasRenewer    = &sign{"renewer", "the code was seen to renew", renewsInRun}
+	renewerGone   = &sign{holds: func(f Facts) bool { return renewsInRun(f) && !renewedInline(f) }}
+	renewsInline  = &sign{"inline", "the call renewed between pieces of work, and none of that failed", renewedInline}
+	unhindered    = &sign{"unhindered", "the key expired without a fault or a renewal", expiredUnhindered}
 	noRenewalSeen = &sign{"no-renewal-seen", "no renewal was seen in the run", func(f Facts) bool {
 		return !renewsInRun(f) && !f.Has(Starved)
 	}}
@@ -49,6 +52,25 @@ func renewsInRun(f Facts) bool {
 	sent := f.Find(Replied)
 	return f.header.Renews || anyVersion(f, f.isRenewal) ||
 		sent != nil && f.Has(Working) && !sent.Request.IsHandshake() && !sent.Request.OnlyReads()
+}
+
+func renewedInline(f Facts) bool {
+	c := f.Find(Renewed)
+	return c != nil && f.Has(Working) && !f.Has(Replied, Ineffective) && c.Value.Created.By.IsRequest() &&
+		outermost(c.Request) != "" && outermost(c.Request) == outermost(c.Value.Created.By) && !f.wasWorking(c.Request)
+}
+
+// wasWorking reports whether the call of a request was in a piece of its work when that was sent.
+func (d *Data) wasWorking(e *ledger.Entry) bool {
+	last := d.LastEvent(e.Sent, func(x *history.Event) bool {
+		return x.Process == e.Process && x.Index <= e.SentAfter && (isWork(x) || endsWork(x))
+	})
+	return last != nil && isWork(last)
+}
+
+func expiredUnhindered(f Facts) bool {
+	c := f.Find(LeftAlone)
+	return c != nil && !f.Has(Replied) && !f.FaultBy(c.To)
 }
 
 func renewedOften(f Facts) bool {
@@ -136,18 +158,22 @@ func metAbortedTransaction(f Facts) bool {
 }
 
 var (
-	dateInName   = regexp.MustCompile(`\b(\d{4})\D?(\d\d)\D?(\d\d)`)
-	numberInName = regexp.MustCompile(`\b\d{5,19}\b`)
+	digitGroups  = regexp.MustCompile(`\d+(\D\d\d?\D\d+)?`)
+	nonDigits    = regexp.MustCompile(`\D`)
+	numberInName = regexp.MustCompile(`\d{5,19}`)
 )
 
 // timeIn finds the part of a key's name that is the date or the time of a clock's reading; "" if there is none. A time
 // can be in any decimal unit, or count periods that divide a day.
 func timeIn(name string, now time.Time) string {
 	const day = 24 * time.Hour
-	for _, m := range dateInName.FindAllStringSubmatchIndex(name, -1) {
-		date, err := time.Parse("20060102", name[m[2]:m[3]]+name[m[4]:m[5]]+name[m[6]:m[7]])
-		if err == nil && now.Sub(date).Abs() < 2*day {
-			return name[m[0]:]
+	for _, at := range digitGroups.FindAllStringIndex(name, -1) {
+		digits := nonDigits.ReplaceAllString(name[at[0]:at[1]], "")
+		for _, layout := range []string{"20060102", "060102", "02012006", "01022006"} {
+			date, err := time.Parse(layout, digits[:min(len(digits), len(layout))])
+			if err == nil && now.Sub(date).Abs() < 2*day {
+				return name[at[0]:]
+			}
 		}
 	}
 	for _, digits := range numberInName.FindAllString(name, -1) {

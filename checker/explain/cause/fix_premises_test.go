@@ -10,6 +10,7 @@ func TestTimeInAName(t *testing.T) {
 	now := time.Date(2027, 3, 9, 14, 30, 5, 0, time.UTC)
 	number := func(n int64) string { return "job:" + strconv.FormatInt(n, 10) }
 	for _, name := range []string{
+		"export_2027-03-09", "job:270309143005", "job:09.03.2027",
 		"job:2027-03-09", "job:20270309", "job:2027/03/10:14", "job:202703091430", number(now.Unix()),
 		number(now.UnixMilli()), number(now.UnixNano()), number(now.Unix() / 30), number(now.Unix() / 300),
 		number(now.Unix() / 3600), number(now.Unix() / 86400),

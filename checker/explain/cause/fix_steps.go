@@ -3,7 +3,7 @@ package cause
 // Several repairs share these steps.
 const (
 	matchTheToken = "The request's token is not the stored value, and the [key] stays as it was. Send exactly what the " +
-		"acquire has stored: use the same lock object, and the same encoding."
+		"acquire of this very call has stored, in that encoding and from a place that no other call writes."
 	correctTheRelease = "The release is sent and leaves the [key]. Correct how it compares the owner, or repeat it " +
 		"after an error."
 	releaseOnEveryPath = "Release after the work on every path, with the object that has acquired, and check the " +
@@ -15,8 +15,8 @@ const (
 	repeatTransaction = "Repeat a transaction of the release if it is aborted."
 	heedOwnKey        = "The acquire has the lock after its first request, and a later one is refused by that key. " +
 		"Stop at the first success, or treat a key with your own token as acquired."
-	sendTheLease = "Send the declared lease as the TTL, in the acquire and in each renewal. Check its unit, a " +
-		"library's default, and that a renewal does not add to the TTL."
+	sendTheLease   = "Send the declared lease as the TTL. Check its unit, its rounding and a library's default."
+	inRenewalsToo  = "A renewal must set that TTL too, and not add to it."
 	stopTheRenewer = "The lock is still renewed after the call has returned. Stop the renewer on every path, in a " +
 		"[finally], and then release."
 	keepRenewing    = "Keep renewing after a renewal has failed: catch its error, and try again while the lease lasts."

@@ -33,7 +33,8 @@ func allNames() []string {
 
 func TestEveryNameHasAFix(t *testing.T) {
 	for _, name := range allNames() {
-		if RepairOf(name) == nil || RepairOf(name).Why == "" || HasCause(name) && UsualFix(name, false)+UsualFix(name, true) == "" {
+		r := RepairOf(name)
+		if r == nil || r.Why == "" || HasCause(name) && UsualFix(name, false)+UsualFix(name, true) == "" {
 			t.Errorf("%s has no repair: give it a Kind, and list that in names.go", name)
 		}
 	}

@@ -12,7 +12,7 @@ const (
 	// RefusedByOwnKey says that Other created Value and got its reply, and that its call then sent the same command as
 	// Request, which left the key as it was.
 	RefusedByOwnKey Fact = "refused-by-own-key"
-	// WentOn says that the call which Event began sent a request again after the workload, and had returned by To.
+	// WentOn says that the call which Event began had begun to work by To, after the workload.
 	WentOn Fact = "went-on"
 )
 
@@ -98,11 +98,11 @@ func (a *analysis) renewedDuring(hung *ledger.Entry) []Clause {
 
 // wentOn finds that a call without requests was only asleep.
 func (a *analysis) wentOn(silence *Clause) []Clause {
-	returned, did := a.Log.WentOn[silence.Event.CallID]
+	worked, did := a.Log.WentOn[silence.Event.CallID]
 	if !did {
 		return nil
 	}
-	return []Clause{{Fact: WentOn, Event: a.callOf(silence.Event), To: returned}}
+	return []Clause{{Fact: WentOn, Event: a.callOf(silence.Event), To: worked}}
 }
 
 // premises cites what a headline or a fix may presume, and the name does not need.

@@ -50,8 +50,8 @@ type Log struct {
 	Function string `json:",omitempty"`
 	// Entered has the stacks from which a job began its work or a loop did its duty, by the index of that event.
 	Entered map[int64][]Frame `json:",omitempty"`
-	// WentOn has the calls of a job that were open at the end of the workload, and then sent a request and returned. It
-	// says by when, for the index of each call's first event.
+	// WentOn has the calls of a job that were open at the end of the workload, and then began to work. It says
+	// by when, for the index of each call's first event.
 	WentOn map[int64]time.Duration `json:",omitempty"`
 	// Origins has, for work in the background, the call that did none itself and left it behind. Both are given by the
 	// index of their first event.

@@ -94,7 +94,7 @@ func delayOf(h *history.History, v checker.Violation, facts []cause.Clause) (del
 		return stayOf(facts[i], v)
 	}
 	if i := slices.IndexFunc(facts, func(c cause.Clause) bool { return c.Fact == cause.WentOn }); i >= 0 {
-		return facts[i].To - v.From, true
+		return facts[i].To - facts[i].Event.Time, true
 	}
 	if v.Kind == checker.KindSkippedPeriod {
 		return h.Header.Job.Every, true

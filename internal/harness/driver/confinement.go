@@ -42,7 +42,7 @@ func serveConfined(t *testing.T, lock impl.Entry) error {
 	}
 	guard.Enforce(confine.NewPolicy(append([]string{temporary}, lock.Writable...), func(a confine.Access) {
 		// A goroutine of the test, such as an exporter of metrics, is refused too, but that says nothing about a run.
-		if process := running.Load(); process != nil && sim.IsInSystemCall() {
+		if process := running.Load(); process != nil && !sim.IsAccessFromOutside() {
 			process.Refuse(a.Refusal("Writable"))
 		}
 	}))

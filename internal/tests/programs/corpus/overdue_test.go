@@ -9,7 +9,7 @@ const (
 	noDeadline = "overlap/outlived/no-deadline"
 
 	nodeOverdue, javaOverdue = "node/overdue.js", "java/Overdue.java"
-	declareStops             = "declare `stops`: only then"
+	declareStops             = "Then declare `stops`"
 	notSought                = "the program is correct"
 )
 
@@ -34,9 +34,9 @@ var overdueRows = []row{
 	// A holder must stop when its own clock says that the lease is over.
 	{design: renewJob, label: "partitioned", scenario: cutInWork, defect: noDeadline, blames: "billing.renewing"},
 	{design: stopJob, label: "partitioned", scenario: cutInWork},
-	{design: pythonStops, bug: "GoesOn", scenario: cutInWork, defect: noDeadline, blames: "work", says: "Set a timer"},
+	{design: pythonStops, bug: "GoesOn", scenario: cutInWork, defect: noDeadline, blames: "work", says: declareStops},
 	{design: pythonStops, bug: "Undeclared", scenario: cutInWork, defect: noDeadline, blames: "work", says: declareStops},
-	{design: nodeStops, bug: "jobGoesOn", scenario: cutInWork, defect: noDeadline, blames: "report", says: "Set a timer"},
+	{design: nodeStops, bug: "jobGoesOn", scenario: cutInWork, defect: noDeadline, blames: "report", says: declareStops},
 	{
 		design: nodeStops, bug: "jobUndeclared", scenario: cutInWork, defect: noDeadline, blames: "report",
 		says: declareStops,

@@ -11,7 +11,6 @@ import (
 	"github.com/picklock-dev/picklock/internal/dev/threshold"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
-	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/internal/tests/programs/generated/point"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"

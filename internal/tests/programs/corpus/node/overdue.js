@@ -38,7 +38,7 @@ const renewing = (givesSignal) => (m) => {
 };
 
 exports.jobStops = Object.assign(renewing(true), { stops: true });
-exports.jobUndeclared = renewing(true);
+exports.jobUndeclared = Object.assign(renewing(true), { stops: false });
 exports.jobGoesOn = renewing(false);
 
 const waiting = (wait) => (m) => {
