@@ -55,6 +55,7 @@ var (
 				on(inCollection, "Give the key a TTL in the request that adds the holder, and let each member expire too."),
 				otherwise("Set the TTL in the request that takes the lock, as in SET key token NX PX ttl. With a library, pass " +
 					"its option for the expiry."),
+				also(inPython|onRedis, "The lock of redis-py takes that as timeout=, in seconds.").showing(plainKey),
 				given(releasedInVain, "Also let a release that has not removed the [key] try again, or fail.").besides(),
 			},
 			Why: "A client can crash or lose a reply after any request. If the key has no TTL then, nothing ever removes it.",

@@ -18,6 +18,7 @@ var (
 	renewerGone   = &sign{holds: func(f Facts) bool { return renewsInRun(f) && !renewedInline(f) }}
 	renewsInline  = &sign{"inline", "the call renewed between pieces of work, and none of that failed", renewedInline}
 	unhindered    = &sign{"unhindered", "the key expired without a fault or a renewal", expiredUnhindered}
+	plainKey      = &sign{"plain-key", "a SET created the key without a TTL", setWithoutTTL}
 	noRenewalSeen = &sign{"no-renewal-seen", "no renewal was seen in the run", func(f Facts) bool {
 		return !renewsInRun(f) && !f.Has(Starved)
 	}}
@@ -149,6 +150,11 @@ func wentOnWorking(f Facts) bool {
 	return slices.ContainsFunc(f.History.Events[c.Request.SentAfter:], func(e history.Event) bool {
 		return isWork(&e) && e.CallID == call
 	})
+}
+
+func setWithoutTTL(f Facts) bool {
+	c := f.Find(NoTTL)
+	return c != nil && c.Other == nil && ledger.Verb(c.Request.Args) == "SET"
 }
 
 func metUnknownScript(f Facts) bool { return anyRequest(f, (*ledger.Entry).Uncached) }
