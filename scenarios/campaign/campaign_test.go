@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -20,6 +21,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/scenarios/table/trial"
 )
 
 // workerMode is the environment variable by which a test starts this test binary as a worker. It says how that is to
@@ -425,13 +427,17 @@ func TestKilledWorkerCostsAComparisonNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	workers := testWorkers(1, "be killed once "+mark)
-	c := &Comparison{
-		Entrants: []Entrant{{Scenario: testCampaign(t, workers, calm).Scenarios[0], Implementation: "redis/setnx-px"}},
-		Seeds:    scenarios.SeedsUpTo(2), Workers: workers,
-	}
-	all, err := c.Run(t.Context())
-	if _, alive := os.Stat(mark); err != nil || alive == nil || all[0].Failed.Runs > 0 {
-		t.Errorf("got %+v and %v; the mark gives %v", all, err, alive)
+	c := &Comparison{Workers: workers}
+	entrant := Entrant{Scenario: testCampaign(t, workers, calm).Scenarios[0], Implementation: "redis/setnx-px"}
+	var seed uint64
+	var failures []string
+	err := c.Observe(t.Context(), func() (trial.Trial, bool) {
+		seed++
+		note := func(seen *trial.Result) { failures = append(failures, seen.Failure) }
+		return trial.Trial{Setup: c.Setup(entrant, seed), Then: note}, seed <= 2
+	})
+	if _, alive := os.Stat(mark); err != nil || alive == nil || !slices.Equal(failures, []string{"", ""}) {
+		t.Errorf("got %q and %v; the mark gives %v", failures, err, alive)
 	}
 }
 

@@ -45,7 +45,6 @@ func TestLockWithoutTryIsNotProbedWithIt(t *testing.T) {
 	}
 }
 
-// Each case also has the name that 09924f68 gave it, which an accepted entry may still use.
 func TestCausesOfBuiltInLocks(t *testing.T) {
 	const (
 		failover = "fail over redis after winning request of acquire #1 of c1"

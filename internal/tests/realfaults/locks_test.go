@@ -77,7 +77,7 @@ var (
 		needsReplica: true, connect: redisLocker(redislock.WithReplicas(1)),
 	}}, redisLocks...)
 
-	// readProof has the deadline of release 2dcf3828, which any answered read extends.
+	// readProof has a deadline that any answered read extends.
 	readProof = &lock{
 		label: "read-proof", entry: "zk/fair-repaired!read-proof", connect: zooKeeperHandle,
 		limits: map[hazard]anomalies{staleServer: overlap},
