@@ -18,7 +18,7 @@ type console struct {
 }
 
 func (c console) While(stage gate.Stage, work func()) {
-	if stage == gate.Replaying {
+	if stage != gate.Shrinking {
 		c.bar.While(string(stage), work)
 		return
 	}

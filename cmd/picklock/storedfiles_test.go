@@ -221,7 +221,7 @@ func openReplay(t *testing.T, file string) {
 	if replay.Scenario.Unexcused && strings.Contains(filepath.ToSlash(file), "/compare/") {
 		// A gate's verdict on a bad run of the table is kept only if it is an overlap.
 		if replay.Wanted.Property == "" {
-			stored = regexp.MustCompile(`(?m)^(holds|violated|kind) .*\n`).ReplaceAllString(stored, "")
+			stored = regexp.MustCompile(`(?m)^(holds|violated|kind|mechanism) .*\n`).ReplaceAllString(stored, "")
 		}
 	}
 	expectLinesKept(t, stored, replay.String())

@@ -47,7 +47,7 @@ func Run(ctx context.Context, o Options) (r Result, err error) {
 		return r, err
 	}
 	if !g.endsAfter(r.Replays) {
-		r.Mistakes = g.checkSetUp()
+		r.Mistakes = g.checkSetUp(ctx)
 	}
 	r.Besides = slices.Concat(o.Besides, rowsOf(r.Replays), r.Mistakes)
 	if g.endsAfter(r.Replays) || len(r.Mistakes) > 0 {

@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -26,6 +27,19 @@ func (h longHolds) of(locks *runner.Locks, lock campaign.Description) decide.Lon
 	return h[lock.Name]
 }
 
+// unlessInterrupted makes a long hold, and does not wait for it beyond ctx. It then reports no renewal.
+func (h longHolds) unlessInterrupted(
+	ctx context.Context, locks *runner.Locks, lock campaign.Description,
+) decide.LongHold {
+	made := make(chan decide.LongHold, 1)
+	go func() { made <- runLongHold(locks, lock) }()
+	select {
+	case h[lock.Name] = <-made:
+	case <-ctx.Done():
+	}
+	return h[lock.Name]
+}
+
 // completeFor makes the runs that a decision needs beside the campaign's.
 func (h longHolds) completeFor(rows []*campaign.Row, o decide.Options) longHolds {
 	for _, lock := range o.Locks {
@@ -38,9 +52,12 @@ func (h longHolds) completeFor(rows []*campaign.Row, o decide.Options) longHolds
 
 // checkSetUp returns a failed row for each lock if all of them renew without declaring it. No seed could then give a
 // pass. It leaves the check to the decision if the user runs one scenario or one shard, or if the seeds have run.
-func (g *gate) checkSetUp() (mistakes []ci.Row) {
+func (g *gate) checkSetUp(ctx context.Context) (mistakes []ci.Row) {
 	c := &g.Campaign
 	if _, err := c.Size(); err != nil || g.Rows != nil || len(c.Scenarios) < 2 || !c.Shard.Whole() {
+		return nil
+	}
+	if !g.SpendUntil.IsZero() { // the hold can take longer than the budget
 		return nil
 	}
 	for _, name := range c.Implementations {
@@ -49,7 +66,7 @@ func (g *gate) checkSetUp() (mistakes []ci.Row) {
 			return nil
 		}
 		var hold decide.LongHold
-		g.Console.While(Holding, func() { hold = g.longHolds.of(c.Locks, g.Locks[i]) })
+		g.Console.While(Holding, func() { hold = g.longHolds.unlessInterrupted(ctx, c.Locks, g.Locks[i]) })
 		if hold.Renewal == "" { // if the run has failed, the seeds show why
 			return nil
 		}
@@ -78,7 +95,12 @@ func runLongHold(locks *runner.Locks, lock campaign.Description) decide.LongHold
 			maps.DeleteFunc(x.Left, func(key string, _ time.Duration) bool { return !slices.Contains(keys, key) })
 		}
 	}
-	if renewal, found := runner.Renewal(outcome.Exchanges); found {
+	// An acquire may take the key with a short TTL and then extend it.
+	duringHold := outcome.Exchanges
+	if claims := outcome.Timeline.Claims(); len(claims) > 0 {
+		duringHold = slices.DeleteFunc(duringHold, func(x runner.Exchange) bool { return x.At < claims[0].Start })
+	}
+	if renewal, found := runner.Renewal(duringHold); found {
 		return decide.LongHold{Renewal: strings.ToUpper(renewal.Args[0])}
 	}
 	return decide.LongHold{}

@@ -43,7 +43,7 @@ def _root(path: Path, tree: ast.Module) -> Path:
     imported += [node.module or "" for node in nodes if isinstance(node, ast.ImportFrom) and not node.level]
     levels = max((node.level for node in nodes if isinstance(node, ast.ImportFrom)), default=0)
     parents = list(path.parents)
-    repository = next((p for p in parents if (p / ".git").exists()), parents[-1])
+    repository = next((p for p in parents if (p / ".git").is_dir()), parents[-1])  # a submodule has a file
     # A repository that is itself a package is imported from above.
     top = next((p for p in (repository, *repository.parents) if not (p / "__init__.py").exists()), repository)
     parents = parents[: parents.index(top) + 1]
