@@ -26,7 +26,7 @@ const (
 
 // Protocol is the version of what is said between a TestBinary and the process that uses it. It rises with every change
 // of Description, task and answer, and of what they are made of.
-const Protocol = 24
+const Protocol = 25
 
 // TestPattern is what the flag -run of a test binary wants for the tests with these full names.
 func TestPattern(tests ...string) string {
@@ -56,6 +56,8 @@ type Description struct {
 	Known []impl.KnownDefect `json:",omitempty"`
 	// Confined is as in impl.Entry.
 	Confined bool `json:",omitempty"`
+	// Unconfinable says that it is to be confined, and its system or its runtime does not allow that.
+	Unconfinable bool `json:",omitempty"`
 	// Guest is as in impl.Entry.
 	Guest bool `json:",omitempty"`
 	// RacesUnchecked says that it is Go code in a build without the race detector.

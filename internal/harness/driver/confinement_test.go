@@ -76,6 +76,9 @@ func TestConfined(t *testing.T) {
 		if (err != nil) != c.refused || strings.Contains(string(out), c.target+" was refused") != c.refused {
 			t.Errorf("%+v: got %v:\n%s", c, err, out)
 		}
+		if strings.Contains(string(out), "nothing was confined") != (c.how == "unconfined") {
+			t.Errorf("%+v: the conditions are wrong:\n%s", c, out)
+		}
 		left, err := os.ReadDir(temporary)
 		if err != nil || len(left) > 0 {
 			t.Errorf("%+v: it leaves %v, %v", c, left, err)

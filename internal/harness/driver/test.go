@@ -14,6 +14,7 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/chance"
+	"github.com/picklock-dev/picklock/internal/base/confine"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/gate"
 	"github.com/picklock-dev/picklock/internal/harness/live"
@@ -44,10 +45,12 @@ func Test(t *testing.T, entry impl.Entry, servers int, lease time.Duration) {
 	description.RacesUnchecked = !sim.DetectsRaces
 	switch {
 	case os.Getenv(campaign.DescribeVariable) != "":
+		description.Unconfinable = entry.Confined && confine.Available() != nil
 		err = campaign.Describe(description)
-	case os.Getenv(campaign.ServeVariable) != "":
+	case os.Getenv(campaign.ServeVariable) != "": // a worker must confine itself before it calls confine.Available
 		err = serveConfined(t, entry)
 	default:
+		description.Unconfinable = entry.Confined && confine.Available() != nil
 		warnIfUnconfined(entry)
 		err = (&trial{t: t, lock: description, strict: strict}).run()
 	}

@@ -104,6 +104,9 @@ func TestConfinementOptions(t *testing.T) {
 			got := fmt.Sprint(err)
 			if err == nil {
 				defer g.Close()
+				if d := g.Locks[0].Description; d.Unconfinable || d.Confined == strings.HasSuffix(c.name, "opted out") {
+					t.Errorf("it is described as %+v", d)
+				}
 				if g.declarations[0].kind == lockKind {
 					got = transcript(subject{Guest: g}.run(t, "key", "lock", "", 1))
 				} else {
@@ -114,6 +117,14 @@ func TestConfinementOptions(t *testing.T) {
 				t.Errorf("it leaves:\n%sand gives:\n%s", state(), got)
 			}
 		})
+	}
+}
+
+func TestUnguardedGuestIsUnconfinable(t *testing.T) {
+	launch := prepare(t, File{Path: writeFile(t, "job.py", pythonChanger)})
+	launch.Confinement = &Confinement{} // as where the system allows no guard
+	if d := start(t, launch).Locks[0].Description; !d.Confined || !d.Unconfinable {
+		t.Errorf("it is described as %+v", d)
 	}
 }
 

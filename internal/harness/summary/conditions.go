@@ -19,7 +19,7 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/gap"
 )
 
-// ConditionLines say what the pass of user-supplied locks rests on, in at most four lines for each. Locks share a line
+// ConditionLines say what the pass of user-supplied locks rests on, in at most five lines for each. Locks share a line
 // if they have the same condition. There are none unless the result is a pass.
 func (s *Summary) ConditionLines() (lines []string) {
 	var texts, all []string
@@ -56,8 +56,8 @@ func (s *Summary) conditions(lock campaign.Description) []string {
 	for _, row := range rows {
 		p.leniency.Add(row.Leniency)
 	}
-	return slices.DeleteFunc([]string{p.timeLimit(), p.remainingOverlaps(), p.unchecked(), p.knownFlaws()},
-		func(text string) bool { return text == "" })
+	texts := []string{p.timeLimit(), p.remainingOverlaps(), p.unchecked(), p.knownFlaws(), p.unconfined()}
+	return slices.DeleteFunc(texts, func(text string) bool { return text == "" })
 }
 
 // pass is that of one lock.
@@ -200,6 +200,18 @@ func (p *pass) knownFlaws() string {
 		flaws = append(flaws, "a seed of "+unstable[0]+" did not repeat, so the next run can have another result")
 	}
 	return strings.Join(flaws, "; ")
+}
+
+// unconfined says if nothing refused the code's real accesses, on which the pass may then depend.
+func (p *pass) unconfined() string {
+	const unnoticed = "a change to a real file or a connection to a real server can have gone unnoticed"
+	switch {
+	case !p.lock.Confined:
+		return "nothing was confined, since the test turns that off; " + unnoticed
+	case p.lock.Unconfinable:
+		return "nothing was confined, since this system does not allow it; " + unnoticed
+	}
+	return ""
 }
 
 func hasExpectedViolation(row *campaign.Row) bool {

@@ -17,7 +17,7 @@ func passOf(name string, g impl.Guarantees, seen campaign.Tally) Summary {
 	row := &campaign.Row{Implementation: name, Scenario: &scenarios.Scenario{Name: "contention"}, Tally: seen}
 	return Summary{
 		Result: decide.Result{Rows: []*campaign.Row{row}},
-		Locks:  []campaign.Description{{Name: name, Guarantees: g, Lease: 8 * time.Second}},
+		Locks:  []campaign.Description{{Name: name, Guarantees: g, Lease: 8 * time.Second, Confined: true}},
 	}
 }
 
@@ -56,6 +56,24 @@ func TestConditionsApplyToTheProgram(t *testing.T) {
 		text := strings.Join(lines, "\n")
 		if len(lines) > 4 || !strings.Contains(text, c.has) || strings.Contains(text, c.lacks) {
 			t.Errorf("want %q and not %q in at most four lines, got:\n%s", c.has, c.lacks, text)
+		}
+	}
+}
+
+func TestAPassSaysThatNothingWasConfined(t *testing.T) {
+	for _, c := range []struct {
+		confined, unconfinable bool
+		want                   string
+	}{
+		{true, false, ""},
+		{true, true, "since this system does not allow it"},
+		{false, false, "since the test turns that off"},
+	} {
+		s := passOf("TestLock", impl.Guarantees{}, campaign.Tally{})
+		s.Locks[0].Confined, s.Locks[0].Unconfinable = c.confined, c.unconfinable
+		_, rest, _ := strings.Cut(strings.Join(s.ConditionLines(), "\n"), "condition: nothing was confined, ")
+		if got, _, _ := strings.Cut(rest, ";"); got != c.want {
+			t.Errorf("%+v: got %q", c, got)
 		}
 	}
 }
