@@ -31,7 +31,7 @@ var beyondTheTable = map[string][]string{
 	},
 }
 
-// missedMutants are those that the manual names.
+// missedMutants should get a worse row, and do not.
 var missedMutants = []string{
 	"redis/locker!renewal-without-compare", "redis/locker!no-drift-allowance",
 	"zk/fair-repaired!stale-search", "zk/locker!stale-search",
