@@ -50,15 +50,27 @@ linters:
             - github.com/picklock-dev/picklock/checker/explain/evidence
             - github.com/picklock-dev/picklock/checker/explain/ledger
             - github.com/picklock-dev/picklock/checker/facts
+            - github.com/picklock-dev/picklock/checker/findings
             - github.com/picklock-dev/picklock/checker/history
             - github.com/picklock-dev/picklock/checker/internal
             - github.com/picklock-dev/picklock/checker/linearizability
             - github.com/picklock-dev/picklock/checker/measure
             - github.com/picklock-dev/picklock/checker/mechanism
             - github.com/picklock-dev/picklock/checker/porcupinepage
+            - github.com/picklock-dev/picklock/checker/property
+            - github.com/picklock-dev/picklock/checker/timeline
             - github.com/picklock-dev/picklock/internal/base
             - github.com/anishathalye/porcupine
             - github.com/picklock-dev/picklock/faults/faultkind
+        # Has the facts, and knows no property.
+        timeline:
+          files: ["${config-path}/checker/timeline/**", "!$test"]
+          list-mode: strict
+          allow:
+            - $gostd
+            - github.com/picklock-dev/picklock/checker/facts
+            - github.com/picklock-dev/picklock/checker/history
+            - github.com/picklock-dev/picklock/checker/internal/threshold
         # What every rule starts from.
         facts:
           files:
@@ -274,8 +286,10 @@ linters:
       - {path: '_test\.go$', linters: [forbidigo, funlen]}
       - {path-except: ^(sim|impl|checker|faults|scenarios|reports)/, linters: [forbidigo]}
       - {path-except: ^impl/, linters: [forbidigo], text: held across}
-      - {path-except: '^checker/[^/]+\.go$', linters: [forbidigo], text: rules read the ownership}
-      - path-except: '^(checker/[^/]+\.go$|checker/explain/|reports/|scenarios/(campaign|internal/warning)/)'
+      - path-except: '^checker/([^/]+\.go$|(findings|property|timeline)/)'
+        linters: [forbidigo]
+        text: rules read the ownership
+      - path-except: '^(checker/[^/]+\.go$|checker/(explain|findings|property|timeline)/|reports/|scenarios/(campaign|internal/warning)/)'
         linters: [forbidigo]
         text: rules read the impacts
       # Reports list the events of faults.

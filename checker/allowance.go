@@ -20,7 +20,8 @@ type allowance struct {
 }
 
 func longest(a, b time.Duration) time.Duration { return max(a, b) }
-func total(a, b time.Duration) time.Duration   { return a + b }
+
+func total(a, b time.Duration) time.Duration { return a + b }
 
 // allowances is the only place that lengthens the liveness bound.
 var allowances = []allowance{
@@ -105,7 +106,7 @@ func recordedProperties(h *history.Header) []Property {
 		return nil
 	}
 	return slices.DeleteFunc(Properties(), func(p Property) bool {
-		return slices.Contains(ofRecords, p) && !probedOnly(p) || p == Order && sharesSessions(h)
+		return find(ofLock, p).fromRecords && !IsProbed(p) || p == Order && sharesSessions(h)
 	})
 }
 

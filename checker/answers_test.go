@@ -7,13 +7,16 @@ import (
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/internal/sample"
+	"github.com/picklock-dev/picklock/checker/timeline"
 )
 
 // ofUsersLock reads a script as a run of a user-supplied lock.
-func ofUsersLock(t *testing.T, script string, permits int) *Timeline {
+func ofUsersLock(t *testing.T, script string, permits int) *timeline.Timeline {
 	t.Helper()
-	h, err := parseScript(strings.NewReplacer("; ", "\n", "\t", "").Replace(script))
+	h, err := sample.ParseScript(strings.NewReplacer("; ", "\n", "\t", "").Replace(script))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,30 +50,34 @@ func TestAnswers(t *testing.T) {
 	held := func(when, answer string) string { return at(when, "c1", "ok", "is-held", "answer="+answer) }
 	refused := func(when, who string) string { return at(when, who, "fail", "try-acquire", "") }
 	for name, c := range map[string]struct{ script, want string }{
-		"free during a hold":           {hold + locked("1.4s", "no"), KindIllegalQuery},
+		"free during a hold":           {hold + locked("1.4s", "no"), findings.KindIllegalQuery},
 		"free just after a grant":      {hold + locked("1.05s", "no"), ""},
-		"taken after a release":        {hold + release + locked("1.8s", "yes"), KindIllegalQuery},
+		"taken after a release":        {hold + release + locked("1.8s", "yes"), findings.KindIllegalQuery},
 		"taken just after a release":   {hold + release + locked("1.55s", "yes"), ""},
 		"taken after a failed release": {hold + failed + locked("1.8s", "yes"), ""},
 		"taken after the deadline":     {hold + locked("2.5s", "yes"), ""},
-		"free, and then taken again":   {hold + locked("2.2s", "no") + locked("2.5s", "yes"), KindIllegalQuery},
-		"taken after the next holder":  {hold + rival + locked("3.5s", "yes"), KindIllegalQuery},
-		"not mine during my hold":      {hold + held("1.01s", "no"), KindIllegalQuery},
+		"free, and then taken again":   {hold + locked("2.2s", "no") + locked("2.5s", "yes"), findings.KindIllegalQuery},
+		"taken after the next holder":  {hold + rival + locked("3.5s", "yes"), findings.KindIllegalQuery},
+		"not mine during my hold":      {hold + held("1.01s", "no"), findings.KindIllegalQuery},
 		"mine after the deadline":      {hold + held("2.5s", "yes"), ""},
-		"mine after the next holder":   {hold + rival + held("3.5s", "yes"), KindIllegalQuery},
-		"mine, but it is another's":    {at("1s", "c2", "ok", "acquire", "") + held("1.5s", "yes"), KindIllegalQuery},
-		"extended after it was free": {
-			hold + locked("2.2s", "no") + at("2.5s", "c1", "ok", "extend", "deadline=3.5s"), KindLostExtended,
+		"mine after the next holder":   {hold + rival + held("3.5s", "yes"), findings.KindIllegalQuery},
+		"mine, but it is another's": {
+			at("1s", "c2", "ok", "acquire", "") + held("1.5s", "yes"), findings.KindIllegalQuery,
 		},
-		"refused during a hold":   {hold + refused("1.2s", "c2"), ""},
-		"refused after a release": {hold + refused("1.2s", "c2") + release + refused("1.8s", "c3"), KindIllegalRefusal},
+		"extended after it was free": {
+			hold + locked("2.2s", "no") + at("2.5s", "c1", "ok", "extend", "deadline=3.5s"), findings.KindLostExtended,
+		},
+		"refused during a hold": {hold + refused("1.2s", "c2"), ""},
+		"refused after a release": {
+			hold + refused("1.2s", "c2") + release + refused("1.8s", "c3"), findings.KindIllegalRefusal,
+		},
 		"refused after an error":  {at("1s", "c1", "info", "acquire", "") + refused("1.8s", "c2"), ""},
 		"refused beside a waiter": {"1s c1 invoke acquire job; " + refused("1.8s", "c2"), ""},
 		"refused under its own fault": {
 			hold + release + "1.6s fault info fault node=c2 kind=pause; " + refused("2s", "c2"), "",
 		},
 		"refused under another's fault": {
-			hold + release + "1.6s fault info fault node=c1 kind=pause; " + refused("2s", "c2"), KindIllegalRefusal,
+			hold + release + "1.6s fault info fault node=c1 kind=pause; " + refused("2s", "c2"), findings.KindIllegalRefusal,
 		},
 		"refused after a try that wrote": {
 			hold + "1.2s c2 invoke try-acquire job; 1.2s server info request job call=2; 1.2s c2 fail try-acquire job; " +
@@ -78,7 +85,7 @@ func TestAnswers(t *testing.T) {
 		},
 		"free under a server's fault": {hold + "1.1s fault info fault node=redis kind=pause; " + locked("1.4s", "no"), ""},
 		"refused beyond its own lease": {
-			at("1s", "c1", "ok", "acquire", "deadline=1.2s lease=200ms") + refused("1.8s", "c2"), KindIllegalRefusal,
+			at("1s", "c1", "ok", "acquire", "deadline=1.2s lease=200ms") + refused("1.8s", "c2"), findings.KindIllegalRefusal,
 		},
 		"refused beside a fellow thread's section": {hold + rival + refused("3.5s", "c1/7"), ""},
 	} {
@@ -118,7 +125,7 @@ func TestContextEndsAsTheAcquireReturns(t *testing.T) {
 		"0.9s c1 invoke try-acquire job wait=100ms\n1s c1 ok try-acquire job":                            false,
 		"0.9s c1 invoke try-acquire job wait=200ms\n1s c1 ok try-acquire job":                            true,
 	} {
-		h, err := parseScript(script + "\n1s c1 info lost job")
+		h, err := sample.ParseScript(script + "\n1s c1 info lost job")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -154,7 +161,7 @@ func TestHoldsOfOneClient(t *testing.T) {
 			at("1s", "c1", "ok", "acquire", "permits=3") + at("4s", "c2", "ok", "acquire", ""), 3, true,
 		},
 	} {
-		if got := answered(t, c.script, c.permits); (got == KindIllegalAcquire) != c.illegal {
+		if got := answered(t, c.script, c.permits); (got == findings.KindIllegalAcquire) != c.illegal {
 			t.Errorf("%s: got %q", name, got)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/internal/sample"
 )
 
 func TestQueueIsJoinedAsideFromTheLockKeys(t *testing.T) {
@@ -12,7 +13,7 @@ func TestQueueIsJoinedAsideFromTheLockKeys(t *testing.T) {
 		first, second string
 		want          Result
 	}{{"c1", "c2", Holds}, {"c2", "c1", Violated}} {
-		h, err := parseScript(fmt.Sprintf(`
+		h, err := sample.ParseScript(fmt.Sprintf(`
 			0s c3 invoke try-acquire job
 			1s c1 invoke acquire job
 			1s server info request job node=c1 command=ZADD call=1

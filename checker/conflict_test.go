@@ -5,6 +5,9 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+
+	"github.com/picklock-dev/picklock/checker/findings"
+	"github.com/picklock-dev/picklock/checker/internal/sample"
 )
 
 // TestConflictRule compares Porcupine and the sweep with a count of the holders of each key, on random histories.
@@ -14,14 +17,14 @@ func TestConflictRule(t *testing.T) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		permits := 1 + rng.IntN(2)*rng.IntN(3)
 		script, want := randomHolds(rng, permits)
-		h, err := parseScript(script)
+		h, err := sample.ParseScript(script)
 		if err != nil {
 			t.Fatal(err)
 		}
 		h.Header.Permits, h.Header.Opaque = permits, true
 		results[want]++
 		for _, v := range Check(h, Options{Properties: []Property{MutualExclusion, Linearizability}}) {
-			if v.GaveUp || v.By[0] != ByPorcupine || (v.Result == Violated) != want {
+			if v.GaveUp || v.By[0] != findings.ByPorcupine || (v.Result == Violated) != want {
 				t.Fatalf("seed %d, %d permits: want violated = %v, got %v\n%s", seed, permits, want, v, script)
 			}
 		}

@@ -20,13 +20,8 @@
 //
 // # Claims
 //
-// Most properties rest on claims: the times during which a client may rightly believe that it holds the lock. A claim
-// lasts from the return of the outermost successful acquire to the first of: the call of the outermost release, the
-// deadline that the lock stated (Event.Deadline, moved by nested acquires and by Renew), the report of its loss, a
-// crash. Mutual exclusion asks whether claims overlap in simulated time. Linearizability asks something else, whether
-// the answers fit one lock object; a lease lock that hands the lock on in time can pass the one and fail the other.
-//
-// The times that Limitations lists are cut out of a claim. Readers, permits and keys decide which claims conflict.
+// Most properties rest on the claims of package timeline: the times during which a client may rightly believe that it
+// holds the lock.
 //
 // # Order
 //

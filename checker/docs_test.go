@@ -17,8 +17,8 @@ func TestVerdictsPage(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, p := range Properties() {
-		if !regexp.MustCompile("\\| `" + string(p) + "` \\| .* \\| " + regexp.QuoteMeta(p.Needs()) + " \\|").Match(page) {
-			t.Errorf("%s has no row for %s that needs %q", path, p, p.Needs())
+		if !regexp.MustCompile("\\| `" + string(p) + "` \\| .* \\| " + regexp.QuoteMeta(Needs(p)) + " \\|").Match(page) {
+			t.Errorf("%s has no row for %s that needs %q", path, p, Needs(p))
 		}
 	}
 	var table strings.Builder

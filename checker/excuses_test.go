@@ -5,13 +5,16 @@ import (
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/internal/sample"
+	"github.com/picklock-dev/picklock/checker/timeline"
 )
 
 // withFacts reads a script as a run that has recorded the effects of writes and the fates of requests. The lease is 1s.
-func withFacts(t *testing.T, script string, change ...func(*history.Checks)) *Timeline {
+func withFacts(t *testing.T, script string, change ...func(*history.Checks)) *timeline.Timeline {
 	t.Helper()
-	h, err := parseScript("0s fault info start\n" + strings.ReplaceAll(script, "; ", "\n"))
+	h, err := sample.ParseScript("0s fault info start\n" + strings.ReplaceAll(script, "; ", "\n"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -26,7 +29,7 @@ func withFacts(t *testing.T, script string, change ...func(*history.Checks)) *Ti
 }
 
 // kindOf is that of the first violation of a property, or "".
-func kindOf(tl *Timeline, p Property) string {
+func kindOf(tl *timeline.Timeline, p Property) string {
 	if v := verdictOn(tl, p); v.Result == Violated {
 		return v.Violations[0].Kind
 	}
@@ -52,15 +55,16 @@ func TestGrants(t *testing.T) {
 	const outage = "1.2s fault info fault node=redis kind=down for=9s; "
 	held, bare := takes("1s", "c1", "2s", ""), at("1.5s", "c1", "ok", "acquire", "")
 	for name, c := range map[string]struct{ script, want string }{
-		"nothing written":     {bare, KindUngranted},
-		"after its release":   {held + frees("1.1s", "c1") + bare, KindUngranted},
-		"an assumed past end": {at("1.5s", "c1", "ok", "acquire", "deadline=1s assumed=yes"), KindUngranted},
+		"nothing written":     {bare, findings.KindUngranted},
+		"after its release":   {held + frees("1.1s", "c1") + bare, findings.KindUngranted},
+		"an assumed past end": {at("1.5s", "c1", "ok", "acquire", "deadline=1s assumed=yes"), findings.KindUngranted},
 		"a stated past end":   {at("1.5s", "c1", "ok", "acquire", "deadline=1s"), ""},
 		"passed on by a thread": {
 			held + at("1.1s", "c1", "ok", "release", "") + at("1.5s", "c1/7", "ok", "acquire", ""), "",
 		},
 		"after a failed release and the expiry": {
-			held + outage + at("1.3s", "c1", "info", "release", "") + at("3s", "c1", "ok", "acquire", ""), KindUngranted,
+			held + outage + at("1.3s", "c1", "info", "release", "") + at("3s", "c1", "ok", "acquire", ""),
+			findings.KindUngranted,
 		},
 		"handed over by a release": {
 			held + "1.1s c2 invoke acquire job; 1.2s c1 invoke release job; " +
@@ -68,11 +72,11 @@ func TestGrants(t *testing.T) {
 		},
 		"only another key, and no answer": {
 			"1s c1 invoke acquire job; " + writesKey("1s", "c1", "creates=seen") + outage +
-				"3s c1 ok acquire job unanswered=yes", KindUngranted,
+				"3s c1 ok acquire job unanswered=yes", findings.KindUngranted,
 		},
 		"written and undone": {
 			"1s c1 invoke acquire job; " + writesKey("1s", "c1", "creates=job@2s") + writesKey("1s", "c1", "removes=job") +
-				"1.1s c1 ok acquire job", KindUngranted,
+				"1.1s c1 ok acquire job", findings.KindUngranted,
 		},
 	} {
 		if got := kindOf(withFacts(t, c.script), Linearizability); got != c.want {
@@ -157,15 +161,15 @@ func TestInterruptedHolds(t *testing.T) {
 	stated, signalled := takes("1s", "c1", "2s", "deadline=1.9s")+pause, takes("1s", "c1", "2s", signals)+pause
 	const moved = "3.2s c1 info renew job deadline=4.1s; "
 	for name, c := range map[string]struct{ script, want string }{
-		"a later deadline":         {stated + visit + moved + end, KindLostExtended},
+		"a later deadline":         {stated + visit + moved + end, findings.KindLostExtended},
 		"the same without a rival": {stated + moved + end, ""},
-		"no signal":                {signalled + visit + end, KindLossUnsignalled},
+		"no signal":                {signalled + visit + end, findings.KindLossUnsignalled},
 		"a signal after the pause": {signalled + visit + "3.2s c1 info lost job; " + end, ""},
 		"no way to signal":         {takes("1s", "c1", "2s", "") + pause + visit + end, ""},
 		"a renewal of another's key": {
 			takes("1s", "c1", "2s", "") + pause + "2.5s c2 invoke acquire job; " +
 				writesKey("2.5s", "c2", "creates=job@3.5s call=5") + "2.5s c2 ok acquire job; " +
-				writesKey("3.1s", "c1", "renews=job@4.1s call=1") + end, KindForeignRenewal,
+				writesKey("3.1s", "c1", "renews=job@4.1s call=1") + end, findings.KindForeignRenewal,
 		},
 		"a renewal of a key that it shares": {
 			takes("1s", "c1", "2s", "") + pause + "2.5s c2 invoke acquire job; " +
@@ -186,13 +190,13 @@ func TestAnswersAndKeys(t *testing.T) {
 	leftover := "1.2s fault info fault kind=lose_reply from=c3; 1.2s c3 invoke acquire job; " +
 		writesKey("1.2s", "c3", "creates=job@2.2s") + "1.3s c3 info acquire job; "
 	for name, c := range map[string]struct{ script, want string }{
-		"beside a mere waiter": {used + "1.2s c3 invoke acquire job; " + refused("1.8s", ""), KindIllegalRefusal},
+		"beside a mere waiter": {used + "1.2s c3 invoke acquire job; " + refused("1.8s", ""), findings.KindIllegalRefusal},
 		"during its own fault": {used + cut + refused("1.35s", ""), ""},
-		"after its own fault":  {used + cut + refused("1.8s", ""), KindIllegalRefusal},
+		"after its own fault":  {used + cut + refused("1.8s", ""), findings.KindIllegalRefusal},
 		"a failed request":     {used + cut + refused("1.8s", "unanswered=yes"), ""},
 		"beside a leftover":    {used + leftover + refused("2s", ""), ""},
-		"after the leftover":   {used + leftover + refused("2.5s", ""), KindIllegalRefusal},
-		"after an expiry":      {takes("1s", "c1", "2s", "deadline=2s") + refused("2.5s", ""), KindIllegalRefusal},
+		"after the leftover":   {used + leftover + refused("2.5s", ""), findings.KindIllegalRefusal},
+		"after an expiry":      {takes("1s", "c1", "2s", "deadline=2s") + refused("2.5s", ""), findings.KindIllegalRefusal},
 		"after a failover":     {used + "1.3s fault info fault node=redis kind=fail_over; " + refused("2s", ""), ""},
 	} {
 		if got := kindOf(withFacts(t, c.script), Linearizability); got != c.want {
@@ -220,3 +224,9 @@ func TestHoldResumesAfterItsSessionExpired(t *testing.T) {
 		}
 	}
 }
+
+func verdictOn(tl *timeline.Timeline, p Property) Verdict {
+	return CheckTimeline(tl, Options{Properties: []Property{p}, Guarantees: Guarantees{Renewed: true}})[0]
+}
+
+const signals = "notifies=yes"

@@ -10,6 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 )
 
 // TestClaims checks what is told of claims that end in different ways; when they start and end is for the tests of the
@@ -40,17 +41,17 @@ func TestClaims(t *testing.T) {
 		h.Events[i].Index = int64(i + 1)
 	}
 	want := []checker.Claim{
-		{Process: 1, Start: 1, End: 4, Acquire: 4, EndEvent: 6, Ending: checker.EndsReleased},
-		{Process: 2, Start: 2, End: 3, Acquire: 5, Ending: checker.EndsExpired, Token: 7},
-		{Process: 3, Start: 5, End: 6, Acquire: 7, EndEvent: 8, Ending: checker.EndsCrashed},
-		{Process: 1, Start: 7, End: 8, Acquire: 11, Ending: checker.EndsNot},
+		{Process: 1, Start: 1, End: 4, Acquire: 4, EndEvent: 6, Ending: timeline.EndsReleased},
+		{Process: 2, Start: 2, End: 3, Acquire: 5, Ending: timeline.EndsExpired, Token: 7},
+		{Process: 3, Start: 5, End: 6, Acquire: 7, EndEvent: 8, Ending: timeline.EndsCrashed},
+		{Process: 1, Start: 7, End: 8, Acquire: 11, Ending: timeline.EndsNot},
 	}
 	for i := range want {
 		w := &want[i]
 		w.Lock, w.Node = "job", fmt.Sprintf("c%d", w.Process)
 		w.Start, w.End = w.Start*second, w.End*second
 	}
-	if diff := cmp.Diff(want, checker.NewTimeline(h).Claims()); diff != "" {
+	if diff := cmp.Diff(want, checker.Claims(checker.NewTimeline(h))); diff != "" {
 		t.Errorf("claims differ (-want +got):\n%s", diff)
 	}
 }
@@ -61,11 +62,11 @@ func TestClaimsOfNothing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if claims := checker.NewTimeline(&h).Claims(); len(claims) != 0 {
+	if claims := checker.Claims(checker.NewTimeline(&h)); len(claims) != 0 {
 		t.Errorf("a history without events has the claims %v", claims)
 	}
 	h.Events = []history.Event{{Index: 1, Process: 1, Type: history.OK, F: history.Release, Key: "job"}}
-	if claims := checker.NewTimeline(&h).Claims(); len(claims) != 0 {
+	if claims := checker.Claims(checker.NewTimeline(&h)); len(claims) != 0 {
 		t.Errorf("a return without a call has the claims %v", claims)
 	}
 }

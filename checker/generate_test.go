@@ -7,7 +7,10 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 )
+
+const none = timeline.None
 
 // generator makes histories by simulating one lock server and its clients, with integer arithmetic alone. With no
 // defect and no noise the histories are legal: the server applies each request at a point between its call and its
@@ -411,7 +414,7 @@ func (w *generated) answer(l *servedLock, m *member, t history.Type) {
 func (w *generated) door(l *servedLock, m *member) {
 	if w.doors {
 		e := w.event(history.ProcessServer, history.Info, history.Request, l.key)
-		e.Node, e.Command, e.Value = w.node(m.process), commandCreate, fmt.Sprintf("job/%d", len(w.h.Events))
+		e.Node, e.Command, e.Value = w.node(m.process), timeline.CommandCreate, fmt.Sprintf("job/%d", len(w.h.Events))
 	}
 }
 

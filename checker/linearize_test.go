@@ -9,12 +9,14 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/linearizability"
+	"github.com/picklock-dev/picklock/checker/property/answers"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // stepsOf is what was asked of the first lock of a history.
-func stepsOf(tl *Timeline, options Options) *linearizability.History {
-	return tl.phrase(tl.locks[0], options, tl.explainedRefusals()).history()
+func stepsOf(tl *timeline.Timeline, options Options) *linearizability.History {
+	return answers.Steps(tl, tl.Locks[0], options)
 }
 
 var differential = flag.Int("checker.differential", 20_000, "random histories to compare with Porcupine")
@@ -38,13 +40,13 @@ func TestAgainstPorcupine(t *testing.T) {
 		if rng.IntN(3) == 0 {
 			h = randomAnswers(rng, g.reentrant)
 		}
-		options := Options{Guarantees: Guarantees{Reentrant: g.reentrant, Leased: rng.IntN(2) == 0}}.withDefaults()
+		options := Options{Guarantees: Guarantees{Reentrant: g.reentrant, Leased: rng.IntN(2) == 0}}.WithDefaults()
 		blemish(h, rng, options.Guarantees.Leased)
 		if err := h.Validate(); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
 		tl := NewTimeline(h)
-		if len(tl.locks) == 0 {
+		if len(tl.Locks) == 0 {
 			continue
 		}
 		steps := stepsOf(tl, options)
@@ -256,24 +258,23 @@ func TestWitnessAgainstSearch(t *testing.T) {
 			defect: []defect{noDefect, doubleGrant, foreignRelease, freesAtFirst, refusesFree, phantomGrant}[rng.IntN(6)],
 		}
 		h := g.generate(uint64(seed))
-		options := Options{Guarantees: Guarantees{Reentrant: g.reentrant}}.withDefaults()
+		options := Options{Guarantees: Guarantees{Reentrant: g.reentrant}}.WithDefaults()
 		tl := NewTimeline(h)
-		if len(tl.locks) == 0 || len(tl.locks[0].served) == 0 {
+		if len(tl.Locks) == 0 || len(tl.Locks[0].Served) == 0 {
 			continue
 		}
 		found := stepsOf(tl, options).Check().Result
 		if found == linearizability.Unknown {
 			continue
 		}
-		r := tl.phrase(tl.locks[0], options, nil).witness()
-		if !r.usable { // The server let in, or out, somebody who was never told.
+		legal, usable := answers.Witness(tl, tl.Locks[0], options)
+		if !usable { // The server let in, or out, somebody who was never told.
 			if g.defect == noDefect && g.noise == 0 {
 				t.Fatalf("seed %d: the order of a correct server says nothing\n%s", seed, listing(h))
 			}
 			abstained++
 			continue
 		}
-		legal := r.failing == none
 		switch {
 		case legal && found == linearizability.Illegal:
 			t.Fatalf("seed %d: the replay is legal and the search says that nothing is\n%s", seed, listing(h))

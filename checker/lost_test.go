@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/internal/sample"
 )
 
 func TestHoldThatIsLostOnReturnIsEmpty(t *testing.T) {
@@ -36,7 +37,7 @@ func TestHoldThatIsLostOnReturnIsEmpty(t *testing.T) {
 
 // A failed Extend ends its hold at the call. That is no loss signal, even in the instant in which the hold began.
 func TestFailedExtendIsNoLossOnReturn(t *testing.T) {
-	h, err := parseScript(`
+	h, err := sample.ParseScript(`
 		1s c1 invoke acquire job
 		1s c1 ok acquire job deadline=11s
 		1s c1 invoke extend job
@@ -54,7 +55,7 @@ func TestFailedExtendIsNoLossOnReturn(t *testing.T) {
 
 // A caller can be cancelled in the instant of its acquire, and still after its first write.
 func TestWriteBeforeLossInOneInstant(t *testing.T) {
-	h, err := parseScript(`
+	h, err := sample.ParseScript(`
 		0s c2 invoke acquire job
 		0s c2 ok acquire job
 		0.5s c2 invoke release job

@@ -5,26 +5,28 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/linearizability"
+	"github.com/picklock-dev/picklock/checker/property/answers"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // column is one way to judge a history; it reports whether it flags it.
 type column struct {
 	name  string
-	flags func(tl *Timeline, options Options) bool
+	flags func(tl *timeline.Timeline, options Options) bool
 }
 
 // The columns of the matrix of seeded bugs.
 var (
-	searched = column{"search", func(tl *Timeline, options Options) bool {
+	searched = column{"search", func(tl *timeline.Timeline, options Options) bool {
 		return stepsOf(tl, options).Check().Result == linearizability.Illegal
 	}}
-	byClaims = column{"claims", func(tl *Timeline, options Options) bool {
-		return tl.judge(&judges[0], options, new(findings)).Result == Violated
+	byClaims = column{"claims", func(tl *timeline.Timeline, options Options) bool {
+		return checkProperty(tl, &ofLock[0], options).Result == Violated
 	}}
-	byReplay = column{"witness", func(tl *Timeline, options Options) bool {
-		r := tl.phrase(tl.locks[0], options, nil).witness()
-		return r.usable && r.failing != none
+	byReplay = column{"witness", func(tl *timeline.Timeline, options Options) bool {
+		legal, usable := answers.Witness(tl, tl.Locks[0], options)
+		return usable && !legal
 	}}
 )
 
@@ -64,7 +66,7 @@ func TestMatrix(t *testing.T) {
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			g := generator{clients: 5, operations: 300, defect: test.defect, reentrant: test.reentrant, served: true}
-			options := Options{Guarantees: Guarantees{Reentrant: g.reentrant}}.withDefaults()
+			options := Options{Guarantees: Guarantees{Reentrant: g.reentrant}}.WithDefaults()
 			var flagged [3]int
 			for seed := range uint64(runs) {
 				tl := NewTimeline(g.generate(seed))

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/internal/sample"
 )
 
 // The session of c1 expires while its acquire is under way, and c2 has the lock when that acquire succeeds.
@@ -17,7 +18,7 @@ func TestAcquireThatOutlivesItsSession(t *testing.T) {
 		"it was served again":      {"13s server info request /job node=c1 command=getChildren", Violated},
 		"it was only sent a watch": {"13s server info request /job node=c1 command=event", Holds},
 	} {
-		h, err := parseScript(`
+		h, err := sample.ParseScript(`
 			1s c1 invoke acquire /job
 			1s server info request /job node=c1 command=getChildren
 			1s fault info fault kind=cut from=c1 for=11.5s

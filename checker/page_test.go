@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"strings"
 	"testing"
+
+	"github.com/picklock-dev/picklock/checker/property/answers"
 )
 
 // TestWritePage makes the page of an answer that fits no order, twice: the orders that were tried come from a map, and
@@ -14,7 +16,7 @@ func TestWritePage(t *testing.T) {
 		g := generator{clients: 6, operations: 400, reentrant: true, defect: doubleGrant}
 		var first, again bytes.Buffer
 		for _, page := range []*bytes.Buffer{&first, &again} {
-			if written, err := WritePage(page, NewTimeline(g.generate(seed)), options, job); !written || err != nil {
+			if written, err := answers.WritePage(page, NewTimeline(g.generate(seed)), options, job); !written || err != nil {
 				t.Fatalf("seed %d: there is no page: %v", seed, err)
 			}
 		}
@@ -27,7 +29,7 @@ func TestWritePage(t *testing.T) {
 			t.Errorf("seed %d: two pages of %d and %d bytes differ, or are large", seed, first.Len(), again.Len())
 		}
 		g.defect = noDefect
-		if written, err := WritePage(&again, NewTimeline(g.generate(seed)), options, job); written || err != nil {
+		if written, err := answers.WritePage(&again, NewTimeline(g.generate(seed)), options, job); written || err != nil {
 			t.Errorf("seed %d: a page of a correct lock was written, %v", seed, err)
 		}
 	}

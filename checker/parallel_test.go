@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"reflect"
 	"slices"
 	"sync"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
@@ -39,7 +41,7 @@ func TestParallelCheck(t *testing.T) {
 			options := Options{LivenessBound: time.Hour, Guarantees: Guarantees{
 				Reentrant: g.reentrant, Fenced: g.tokens, Leased: g.lease > 0, Fair: g.blocking,
 			}}
-			together := Check(h, options)
+			together := checkUnchanged(t, h, options)
 			violated := slices.ContainsFunc(together, func(v Verdict) bool { return v.Result == Violated })
 			if together[0].GaveUp || violated != (g.defect != noDefect) {
 				t.Fatalf("the history does not test what it should: %v", together)
@@ -53,14 +55,26 @@ func TestParallelCheck(t *testing.T) {
 
 // checkEach gives each property a goroutine. Check's two workers overlap only some pairs of properties, by chance;
 // here the race detector sees every pair.
-func checkEach(tl *Timeline, options Options) []Verdict {
-	verdicts := make([]Verdict, len(judges))
+func checkEach(tl *timeline.Timeline, options Options) []Verdict {
+	verdicts := make([]Verdict, len(ofLock))
 	var group sync.WaitGroup
-	for i, j := range judges {
+	for i, j := range ofLock {
 		own := options
-		own.Properties = []Property{j.property}
-		group.Go(func() { verdicts[i] = tl.Check(own)[0] })
+		own.Properties = []Property{j.name}
+		group.Go(func() { verdicts[i] = CheckTimeline(tl, own)[0] })
 	}
 	group.Wait()
+	return verdicts
+}
+
+// checkUnchanged is Check, and fails if a property has changed the timeline.
+func checkUnchanged(t *testing.T, h *history.History, options Options) []Verdict {
+	t.Helper()
+	tl, untouched := NewTimeline(h), NewTimeline(h)
+	verdicts := CheckTimeline(tl, options)
+	untouched.Owners = tl.Owners // it has a function, which cannot be compared
+	if !reflect.DeepEqual(tl, untouched) {
+		t.Error("a property has changed the timeline")
+	}
 	return verdicts
 }

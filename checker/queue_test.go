@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 )
 
 // queueBug is a bug that is built into a queue of sessions.
@@ -142,7 +143,7 @@ func (w *queueWorld) ask() {
 	w.pass(20)
 	w.call(c, history.Invoke, history.Acquire, "/job")
 	w.pass(3)
-	w.request(c, commandCreate)
+	w.request(c, timeline.CommandCreate)
 	if w.record == none && w.holder == none && len(w.line) == 0 {
 		w.names(c, "")
 		w.enter(c)
@@ -183,12 +184,12 @@ func (w *queueWorld) release(c int, late bool) {
 		w.holder = none
 		return
 	}
-	w.request(c, commandDelete)
+	w.request(c, timeline.CommandDelete)
 	next := none
 	if !late || w.bug != forgetsNext {
 		next = w.next()
 	}
-	w.names(next, commandDelete)
+	w.names(next, timeline.CommandDelete)
 	w.holder = none
 	if !w.healed && w.bug == losesAnswer && w.crashed == none && w.rng.IntN(4) > 0 {
 		w.crashed = c // it waits for its answer for ever
@@ -200,7 +201,7 @@ func (w *queueWorld) release(c int, late bool) {
 	if next == none {
 		return
 	}
-	w.request(next, commandEvent)
+	w.request(next, timeline.CommandEvent)
 	w.request(next, "getChildren")
 	w.enter(next)
 }

@@ -3,77 +3,15 @@ package checker
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sort"
 	"testing"
 	"time"
 
-	"pgregory.net/rapid"
-
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
-
-// addClient adds client number c, which acquires a lock at a time.
-func addClient(tl *Timeline, c int, now time.Duration) {
-	node := fmt.Sprintf("c%d", c)
-	tl.clients = append(tl.clients, client{process: c, node: node})
-	tl.byNode[node] = &machine{clients: []int{c}}
-	tl.operations = append(tl.operations, operation{ret: c})
-	tl.Events = append(tl.Events, history.Event{Index: int64(c), Time: now})
-}
-
-// TestSweepReference compares the sweep over claims with a comparison of all pairs.
-func TestSweepReference(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		log := &lockLog{key: "job"}
-		tl := &Timeline{History: &history.History{}, byNode: map[string]*machine{}}
-		now := 0
-		for range rapid.IntRange(0, 12).Draw(t, "claims") {
-			now += rapid.IntRange(0, 3).Draw(t, "gap")
-			c := len(tl.clients)
-			addClient(tl, c, time.Duration(now))
-			log.claims = append(log.claims, claim{
-				access: access{keys: allKeys}, client: c, acquire: c, start: instant{time.Duration(now), c},
-				end:    instant{time.Duration(now + rapid.IntRange(0, 6).Draw(t, "length")), 1000},
-				ending: EndsReleased,
-			})
-		}
-		for i := range log.claims { // some last to the end
-			if c := &log.claims[i]; rapid.IntRange(0, 4).Draw(t, "unended") == 0 {
-				c.end, c.ending = instant{time.Duration(now), 2000}, EndsNot
-			}
-		}
-		pairs, longest, covered := allPairs(log.claims)
-		f := &findings{tl: tl, cap: rapid.IntRange(1, 100).Draw(t, "cap")}
-		tl.sweep(log, f)
-		if f.found != pairs || f.longest != longest || f.sum != covered {
-			t.Fatalf("got %d overlaps, longest %d, %d in total; want %d, %d, %d",
-				f.found, f.longest, f.sum, pairs, longest, covered)
-		}
-		if len(f.violations) != min(pairs, f.cap) {
-			t.Fatalf("listed %d of %d with a cap of %d", len(f.violations), pairs, f.cap)
-		}
-	})
-}
-
-func allPairs(claims []claim) (pairs int, longest, covered time.Duration) {
-	two := make(map[time.Duration]bool) // nanoseconds in which two held
-	for i := range claims {
-		for j := range i {
-			x, y := &claims[j], &claims[i]
-			if x.empty() || y.empty() || x.over(y.start.time) {
-				continue
-			}
-			pairs++
-			end := min(x.end.time, y.end.time)
-			longest = max(longest, end-y.start.time)
-			for at := y.start.time; at < end; at++ {
-				two[at] = true
-			}
-		}
-	}
-	return pairs, longest, time.Duration(len(two))
-}
 
 // TestTokenReference compares the order of tokens with a comparison of all pairs of holds.
 func TestTokenReference(t *testing.T) {
@@ -87,9 +25,12 @@ func TestTokenReference(t *testing.T) {
 		}
 		tl := NewTimeline(h)
 		want := Holds
-		for _, x := range tl.tokensOf(tl.locks[0]) {
-			for _, y := range tl.tokensOf(tl.locks[0]) {
-				if x.ret < y.call && x.claim.token > y.claim.token || x.ret != y.ret && x.claim.token == y.claim.token {
+		granted := slices.DeleteFunc(slices.Clone(tl.Operations), func(o timeline.Operation) bool {
+			return !o.Acquires() || o.Outcome() != history.OK || o.Token == 0
+		})
+		for _, x := range granted {
+			for _, y := range granted {
+				if x.Ret < y.Call && x.Token > y.Token || x.Ret != y.Ret && x.Token == y.Token {
 					want = Violated
 				}
 			}

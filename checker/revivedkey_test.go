@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
@@ -63,7 +64,7 @@ func TestRevivedKey(t *testing.T) {
 		h := revivalHistory()
 		test.change(h.Events)
 		verdict := Check(h, Options{Properties: []Property{LostWakeUp}})[0]
-		found := slices.ContainsFunc(verdict.Violations, func(v Violation) bool { return v.Kind == KindOrphan })
+		found := slices.ContainsFunc(verdict.Violations, func(v Violation) bool { return v.Kind == findings.KindOrphan })
 		if found != test.want || verdict.GaveUp {
 			t.Errorf("%s: %v", name, verdict)
 		}

@@ -7,8 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/linearizability"
+	"github.com/picklock-dev/picklock/checker/property/answers"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
@@ -54,14 +57,14 @@ func scaledChecks() []scaled {
 			return func() { Check(h, options) }
 		}
 	}
-	analysed := func(work func(tl *Timeline)) func(*history.History) func() {
+	analysed := func(work func(tl *timeline.Timeline)) func(*history.History) func() {
 		return func(h *history.History) func() {
 			tl := NewTimeline(h)
 			return func() { work(tl) }
 		}
 	}
 	search := func(g generator) func(*history.History) func() {
-		return analysed(func(tl *Timeline) {
+		return analysed(func(tl *timeline.Timeline) {
 			steps := stepsOf(tl, Options{Guarantees: Guarantees{Reentrant: g.reentrant}})
 			if steps.Check().Result != linearizability.Legal {
 				panic("a correct server is accused")
@@ -70,21 +73,14 @@ func scaledChecks() []scaled {
 	}
 	return []scaled{
 		{"take-apart", tries, func(h *history.History) func() { return func() { NewTimeline(h) } }},
-		{"claims", line, analysed(func(tl *Timeline) {
-			for _, log := range tl.locks {
-				log.expiries = log.expiries[:0]
-			}
-			for c := range tl.clients {
-				tl.clients[c].holds = tl.clients[c].holds[:0]
-			}
-			tl.findClaims()
-			tl.judge(&judges[0], Options{}.withDefaults(), new(findings))
-		})},
+		{"claims", line, func(h *history.History) func() {
+			return func() { Check(h, Options{Properties: []Property{MutualExclusion}}) }
+		}},
 		{"search/tries=5", tries, search(tries)},
 		{"search/tries=100", crowd, search(crowd)},
 		{"search/blocking=100", line, search(line)},
-		{"witness", stamped, analysed(func(tl *Timeline) {
-			if r := tl.phrase(tl.locks[0], Options{}, nil).witness(); r.failing != none {
+		{"witness", stamped, analysed(func(tl *timeline.Timeline) {
+			if legal, _ := answers.Witness(tl, tl.Locks[0], Options{}); !legal {
 				panic("a correct server is accused")
 			}
 		})},
@@ -183,8 +179,8 @@ func TestMuchLost(t *testing.T) {
 		}
 		for seed := range uint64(3) {
 			v := Check(g.generate(seed), options)[0]
-			if v.Result != Holds || len(v.By) != 1 || v.By[0] != byWitness {
-				t.Errorf("%+v, seed %d: got %s by %v, want it to hold by %s", g, seed, v, v.By, byWitness)
+			if v.Result != Holds || len(v.By) != 1 || v.By[0] != findings.ByWitness {
+				t.Errorf("%+v, seed %d: got %s by %v, want it to hold by %s", g, seed, v, v.By, findings.ByWitness)
 			}
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/internal/base/table"
 )
 
@@ -16,7 +17,7 @@ import (
 type dataset struct {
 	name    string
 	columns []string
-	rows    func(*checker.Timeline) [][]string
+	rows    func(*timeline.Timeline) [][]string
 }
 
 // datasets lists the tables of a run; docs/reference/output.md explains their columns.
@@ -36,7 +37,7 @@ var datasets = []dataset{
 }
 
 // write writes the table as CSV.
-func (d dataset) write(w io.Writer, tl *checker.Timeline) error {
+func (d dataset) write(w io.Writer, tl *timeline.Timeline) error {
 	rows := [][]string{append([]string{"scenario", "implementation", "seed"}, d.columns...)}
 	run := []string{tl.Header.Scenario, tl.Header.Implementation, strconv.FormatUint(tl.Header.Seed, 10)}
 	for _, row := range d.rows(tl) {
@@ -45,7 +46,7 @@ func (d dataset) write(w io.Writer, tl *checker.Timeline) error {
 	return table.Write(w, rows)
 }
 
-func eventRows(tl *checker.Timeline) [][]string {
+func eventRows(tl *timeline.Timeline) [][]string {
 	var rows [][]string
 	for i := range tl.Events {
 		e := &tl.Events[i]
@@ -73,12 +74,12 @@ func recordCells(r *history.Record) []string {
 }
 
 // callRows has one row for each call of a client, in the order of calls. A call that never returned is open.
-func callRows(tl *checker.Timeline) [][]string {
+func callRows(tl *timeline.Timeline) [][]string {
 	var rows [][]string
 	for _, c := range tl.Calls() {
 		call, back := &tl.Events[c.Begin], &history.Event{Type: "open"}
 		index, returned, took := "", "", ""
-		if c.End != checker.None {
+		if c.End != timeline.None {
 			back = &tl.Events[c.End]
 			index, returned, took = digits(back.Index), nanoseconds(back.Time), nanoseconds(back.Time-call.Time)
 		}
@@ -90,9 +91,9 @@ func callRows(tl *checker.Timeline) [][]string {
 	return rows
 }
 
-func holdRows(tl *checker.Timeline) [][]string {
+func holdRows(tl *timeline.Timeline) [][]string {
 	var rows [][]string
-	for _, c := range tl.Unexcused().Claims() {
+	for _, c := range checker.Claims(tl.Unexcused()) {
 		rows = append(rows, []string{
 			c.Lock, digits(int64(c.Process)), c.Node, nanoseconds(c.Start), nanoseconds(c.End), string(c.Ending),
 			orNone(c.Token), digits(c.Acquire), orNone(c.EndEvent),

@@ -43,7 +43,7 @@ func TestData(t *testing.T) {
 				}
 			}
 		case "holds":
-			want = len(checker.NewTimeline(h).Claims())
+			want = len(checker.Claims(checker.NewTimeline(h)))
 		}
 		if len(rows) != want+1 {
 			t.Errorf("%s has %d rows, want %d and the columns", d.name, len(rows), want)

@@ -16,6 +16,8 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/checker/porcupinepage"
+	"github.com/picklock-dev/picklock/checker/property/answers"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/reports/page"
 	"github.com/picklock-dev/picklock/reports/spacetime"
@@ -24,7 +26,7 @@ import (
 
 // Run is all that is kept of one run.
 type Run struct {
-	Timeline *checker.Timeline
+	Timeline *timeline.Timeline
 	Verdicts []checker.Verdict
 	// Judging are the options with which the verdicts came about.
 	Judging  checker.Options
@@ -179,7 +181,7 @@ func (run *Run) drawSearch(w io.Writer) error {
 	}
 	for _, v := range run.Verdicts {
 		if v.Property == checker.Linearizability && len(v.Violations) > 0 {
-			_, err := checker.WritePage(w, run.Timeline, run.Judging, v.Violations[0])
+			_, err := answers.WritePage(w, run.Timeline, run.Judging, v.Violations[0])
 			return err
 		}
 	}

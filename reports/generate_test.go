@@ -8,7 +8,9 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	_ "github.com/picklock-dev/picklock/internal/dev/seeded"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 	"github.com/picklock-dev/picklock/reports/spacetime"
@@ -148,8 +150,8 @@ func randomViolation(t *rapid.T, h *history.History) checker.Violation {
 	last := h.Events[len(h.Events)-1].Index
 	v := checker.Violation{
 		Kind: rapid.SampledFrom([]string{
-			checker.KindOverlap, checker.KindStuck, checker.KindStaleWrite, checker.KindTokenAccepted,
-			checker.KindStarvation, "new",
+			findings.KindOverlap, findings.KindStuck, findings.KindStaleWrite, findings.KindTokenAccepted,
+			findings.KindStarvation, "new",
 		}).Draw(t, "kind"),
 		Key:       rapid.SampledFrom([]string{"job", "store", "other"}).Draw(t, "key"),
 		Events:    rapid.SliceOfN(rapid.Int64Range(0, last+3), 0, 5).Draw(t, "events"),
@@ -162,7 +164,7 @@ func randomViolation(t *rapid.T, h *history.History) checker.Violation {
 }
 
 // longRun is a run of so many entries, with an event of the history for every six, as the runs of scenarios have.
-func longRun(entries int) (*checker.Timeline, []spacetime.Entry) {
+func longRun(entries int) (*timeline.Timeline, []spacetime.Entry) {
 	h := &history.History{Header: history.Header{Implementation: "redis/mine", Lock: "job"}}
 	for i := range entries / 6 {
 		round, phase := i/4, i%4

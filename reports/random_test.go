@@ -16,6 +16,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/checker/mechanism"
@@ -287,7 +288,7 @@ func checkPage(p *spacetime.Page) error {
 // compareOverlaps compares the time that each machine is shown to overlap, summed, with what the claims say.
 func compareOverlaps(t *rapid.T, h *history.History, shown *spacetime.Page) {
 	want, got := map[string]time.Duration{}, map[string]time.Duration{}
-	claims := checker.NewTimeline(h).Claims()
+	claims := checker.Claims(checker.NewTimeline(h))
 	for _, c := range claims {
 		for at := c.Start; at < c.End; {
 			next, doubled := c.End, false
@@ -375,7 +376,8 @@ func BenchmarkPage(b *testing.B) {
 func BenchmarkTellLong(b *testing.B) {
 	h, _ := longRun(120_000)
 	v := checker.Violation{
-		Kind: checker.KindStarvation, Key: "job", To: h.Events[len(h.Events)-1].Time, Events: []int64{1}, Processes: []int{0},
+		Kind: findings.KindStarvation, Key: "job", To: h.Events[len(h.Events)-1].Time, Events: []int64{1},
+		Processes: []int{0},
 	}
 	for b.Loop() {
 		story.Tell(h, checker.Liveness, v, nil)

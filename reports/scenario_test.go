@@ -10,9 +10,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/page"
@@ -90,7 +90,7 @@ func TestPagesOfScenarios(t *testing.T) {
 }
 
 // readable allows 15 steps. Faults are never omitted, so they come on top.
-func readable(t *testing.T, tl *checker.Timeline, story story.Story) {
+func readable(t *testing.T, tl *timeline.Timeline, story story.Story) {
 	t.Helper()
 	text, most := story.String(), 15
 	for _, step := range story.Steps {

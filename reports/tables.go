@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/timeline"
 )
 
 // Tables lists the tables of a run's data directory.
@@ -19,7 +19,7 @@ func Tables() []string {
 }
 
 // WriteTable writes one of the [Tables] as CSV.
-func WriteTable(w io.Writer, tl *checker.Timeline, name string) error {
+func WriteTable(w io.Writer, tl *timeline.Timeline, name string) error {
 	i := slices.Index(Tables(), name)
 	if i < 0 {
 		return fmt.Errorf("unknown table %q: want one of %s", name, strings.Join(Tables(), ", "))

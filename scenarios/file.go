@@ -499,7 +499,7 @@ func readExpectations(s *Scenario, value document.Value) error {
 }
 
 func isProperty(name string) bool {
-	return checker.Property(name).Known() || upgrade.RetiredProperty(name)
+	return checker.IsProperty(checker.Property(name)) || upgrade.RetiredProperty(name)
 }
 
 func writeExpectations(s *Scenario) string {

@@ -156,7 +156,7 @@ type Expectation struct {
 
 // Allows reports whether Allow lists the property or its group.
 func (e Expectation) Allows(p checker.Property) bool {
-	return slices.ContainsFunc(e.Allow, func(allowed checker.Property) bool { return allowed.Covers(p) })
+	return slices.ContainsFunc(e.Allow, func(allowed checker.Property) bool { return checker.Covers(allowed, p) })
 }
 
 // MustFind is a property that must be seen violated, or a mechanism that must be recognised, by its name or its R

@@ -35,7 +35,7 @@ func (r *Run) handoffsAfter(from time.Duration) Distribution {
 		}
 		grant := grants[h.Acquire]
 		delete(grants, h.Acquire) // a hold that a late renewal resumes has no grant of its own
-		last := sort.Search(len(earlier), func(n int) bool { return r.Conflicts(h, earlier[:n+1]) })
+		last := sort.Search(len(earlier), func(n int) bool { return checker.Conflicts(r.Timeline, h, earlier[:n+1]) })
 		if grant != nil && last < len(earlier) && h.Start > from {
 			waiters, freed := waits[demand{grant.Key, grant.Keys}], earlier[last].End
 			if h.Read {

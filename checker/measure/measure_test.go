@@ -102,7 +102,7 @@ func TestHoldsAreClaims(t *testing.T) {
 			got = append(got, fmt.Sprint(x.Lock, x.Process, x.Start, x.End))
 		}
 		began := map[int64]bool{}
-		for _, c := range checker.NewTimeline(h).Claims() {
+		for _, c := range checker.Claims(checker.NewTimeline(h)) {
 			want = append(want, fmt.Sprint(c.Lock, c.Process, c.Start, c.End))
 			began[c.Acquire] = true
 		}

@@ -8,6 +8,8 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/anomaly"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/property/exclusion"
+	"github.com/picklock-dev/picklock/checker/timeline"
 )
 
 // Outcome is the result of a call.
@@ -47,7 +49,7 @@ func (c *Call) Waits() bool {
 
 // Run is what has been collected of one history.
 type Run struct {
-	*checker.Timeline
+	*timeline.Timeline
 	End   time.Duration   // of the history, in simulated time
 	Calls []Call          // in the order in which they were made
 	Holds []checker.Claim // by lock, and by start
@@ -57,11 +59,11 @@ type Run struct {
 	// Busy has the periods in which each server worked, if servers take time.
 	Busy [][]Period
 
-	measured *checker.Timeline // its claims are the Holds
+	measured *timeline.Timeline // its claims are the Holds
 }
 
 // Of measures a run by its whole holds, whatever a gate excuses.
-func Of(tl *checker.Timeline) (*Run, error) {
+func Of(tl *timeline.Timeline) (*Run, error) {
 	r, err := OfClaims(tl.Unexcused())
 	if err == nil {
 		r.Timeline = tl // only the original can be checked
@@ -70,11 +72,11 @@ func Of(tl *checker.Timeline) (*Run, error) {
 }
 
 // OfClaims measures a run as a gate sees it: a hold lacks the time that a fault excuses.
-func OfClaims(tl *checker.Timeline) (*Run, error) {
+func OfClaims(tl *timeline.Timeline) (*Run, error) {
 	if tl.Err != nil {
 		return nil, tl.Err
 	}
-	r := &Run{Timeline: tl, Holds: tl.Claims(), measured: tl}
+	r := &Run{Timeline: tl, Holds: checker.Claims(tl), measured: tl}
 	crashes := map[int]int{} // by process
 	for i := range tl.Events {
 		e := &tl.Events[i]
@@ -95,12 +97,12 @@ func OfClaims(tl *checker.Timeline) (*Run, error) {
 	for _, x := range tl.Calls() {
 		c := Call{Event: &tl.Events[x.Begin], Outcome: Open, begin: x.Begin, end: x.End}
 		c.Took = r.End - c.Time
-		if at := crashes[c.Process]; at != 0 && c.end == checker.None {
+		if at := crashes[c.Process]; at != 0 && c.end == timeline.None {
 			c.end = at
-		} else if c.end != checker.None {
+		} else if c.end != timeline.None {
 			c.Outcome = c.outcome(&tl.Events[c.end], began)
 		}
-		if c.end != checker.None {
+		if c.end != timeline.None {
 			c.Took = tl.Events[c.end].Time - c.Time
 		}
 		c.neverWaits = tl.Header.Loop != nil
@@ -138,7 +140,7 @@ func (r *Run) Queue() []int {
 	for i := range r.Calls {
 		if c := &r.Calls[i]; c.Waits() {
 			waiting[c.begin]++
-			if c.end != checker.None {
+			if c.end != timeline.None {
 				waiting[c.end]--
 			}
 		}
@@ -159,8 +161,8 @@ func (r *Run) Overlaps() Distribution {
 		}
 		return Merge(all)
 	}
-	for _, lock := range r.Locks() {
-		for _, o := range cmp.Or(r.measured, r.Timeline).Overlaps(lock) {
+	for _, lock := range r.History.Locks() {
+		for _, o := range exclusion.Overlaps(cmp.Or(r.measured, r.Timeline), lock) {
 			if o.From < o.To {
 				all = append(all, int64(o.To-o.From))
 			}

@@ -8,8 +8,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
-
-	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/timeline"
 )
 
 // Summary is the figures of one run.
@@ -166,7 +165,7 @@ func (r *Run) fairness(from time.Duration) (ofGrants, ofHeld int64) {
 // waitingThroughout counts the calls that waited from a time to the end of the run, in which there were so many grants.
 func (r *Run) waitingThroughout(from time.Duration, grants int) (n int) {
 	for i := range r.Calls {
-		if c := &r.Calls[i]; grants > 1 && c.Waits() && c.Outcome == Open && c.Time <= from && c.end == checker.None {
+		if c := &r.Calls[i]; grants > 1 && c.Waits() && c.Outcome == Open && c.Time <= from && c.end == timeline.None {
 			n++
 		}
 	}

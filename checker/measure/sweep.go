@@ -86,7 +86,7 @@ func (r *SweepRun) Found() bool { return slices.ContainsFunc(strings.Split(r.Fin
 // Shows reports whether the run showed a property violated, or a mechanism; with "", anything.
 func (r *SweepRun) Shows(find string) bool {
 	return slices.ContainsFunc(r.Shown, func(shown string) bool {
-		return find == "" || mechanism.Is(shown, find) || checker.Property(find).Covers(checker.Property(shown))
+		return find == "" || mechanism.Is(shown, find) || checker.Covers(checker.Property(find), checker.Property(shown))
 	})
 }
 

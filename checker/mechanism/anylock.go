@@ -9,7 +9,9 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 )
 
 // isOpaque reports whether nobody can read the lock's records.
@@ -43,13 +45,13 @@ func (in inference) with(e *history.Event) inference {
 }
 
 // inferred lists the bug patterns that the writes of a user-supplied mutex show, the best first.
-func (l *lock) inferred(tl *checker.Timeline, v checker.Violation) (found []*Finding) {
+func (l *lock) inferred(tl *timeline.Timeline, v checker.Violation) (found []*Finding) {
 	if l.ledger == nil {
 		l.ledger = ledger.Join(tl.History, tl.Calls(), v.Key, tl.IsMutex(), reconstruct(tl, v.Key))
 	}
 	var in inference
 	switch {
-	case v.Kind == checker.KindStuck:
+	case v.Kind == findings.KindStuck:
 		in = l.inferStuck(v)
 	case tl.IsMutex():
 		in = l.inferOverlap(v)

@@ -23,7 +23,7 @@ func Example() {
 		return
 	}
 	timeline := checker.NewTimeline(&history)
-	for _, finding := range mechanism.Find(timeline, timeline.Check(checker.Options{})) {
+	for _, finding := range mechanism.Find(timeline, checker.CheckTimeline(timeline, checker.Options{})) {
 		fmt.Printf("%s: %s, %s\n", finding.Property, finding.Mechanism.Ref, finding.Text)
 	}
 	// Output:

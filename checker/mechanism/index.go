@@ -8,6 +8,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 )
 
 // lock is what a history tells of one lock, in order.
@@ -58,13 +59,13 @@ func (c *call) acquires() bool {
 func (c *call) releases() bool { return c.begin.F == history.Release }
 
 // index gathers what is on record of each lock.
-func index(tl *checker.Timeline) map[string]*lock {
+func index(tl *timeline.Timeline) map[string]*lock {
 	locks := map[string]*lock{}
 	all := tl.Calls()
 	calls := make([]call, len(all))
 	var failovers []*history.Event
 	at := func(e *history.Event) *call {
-		if position, known := tl.Position(e.Index); known && tl.CallOf(position) != checker.None {
+		if position, known := tl.Position(e.Index); known && tl.CallOf(position) != timeline.None {
 			return &calls[tl.CallOf(position)]
 		}
 		return nil
@@ -84,7 +85,7 @@ func index(tl *checker.Timeline) map[string]*lock {
 		c := &calls[i]
 		c.begin = &tl.Events[x.Begin]
 		c.name = tl.Name(c.begin.Process)
-		if x.End != checker.None {
+		if x.End != timeline.None {
 			c.end = &tl.Events[x.End]
 		}
 		if c.acquires() || c.releases() {
@@ -107,7 +108,7 @@ func index(tl *checker.Timeline) map[string]*lock {
 			}
 		}
 	}
-	for _, claim := range tl.Claims() {
+	for _, claim := range checker.Claims(tl) {
 		of(claim.Lock).claims = append(of(claim.Lock).claims, claim)
 	}
 	for _, l := range locks { // order-free: all get the same

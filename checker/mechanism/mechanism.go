@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/findings"
+	"github.com/picklock-dev/picklock/checker/timeline"
 )
 
 // Mechanism is one known way in which a lock with a record on a server fails.
@@ -52,7 +54,7 @@ const maxViolations = 20
 
 // Find explains the violations of mutual exclusion and of liveness, in the order of the verdicts. Each mechanism is
 // reported once, with the first violation that it explains.
-func Find(tl *checker.Timeline, verdicts []checker.Verdict) []Finding {
+func Find(tl *timeline.Timeline, verdicts []checker.Verdict) []Finding {
 	var locks map[string]*lock // made when there is something to explain
 	var found []Finding
 	seen := map[string]bool{}
@@ -76,13 +78,13 @@ func Find(tl *checker.Timeline, verdicts []checker.Verdict) []Finding {
 	return found
 }
 
-func explain(tl *checker.Timeline, l *lock, property checker.Property, v checker.Violation) []*Finding {
+func explain(tl *timeline.Timeline, l *lock, property checker.Property, v checker.Violation) []*Finding {
 	switch {
 	case l == nil:
 		return nil
 	case !l.isOpaque():
 		return []*Finding{l.decoded(property, v)}
-	case property == checker.MutualExclusion, v.Kind == checker.KindStuck:
+	case property == checker.MutualExclusion, v.Kind == findings.KindStuck:
 		return l.inferred(tl, v)
 	}
 	return nil
@@ -91,17 +93,17 @@ func explain(tl *checker.Timeline, l *lock, property checker.Property, v checker
 // decoded explains a violation by the lock's records. It returns nil for what no mechanism explains.
 func (l *lock) decoded(property checker.Property, v checker.Violation) *Finding {
 	switch {
-	case v.Kind == checker.KindErrors && l.isQueue():
+	case v.Kind == findings.KindErrors && l.isQueue():
 		return l.uselessHandle(v)
 	case property == checker.MutualExclusion && l.isQueue():
 		return l.outOfTurn(v)
-	case v.Kind == checker.KindStuck && l.isQueue():
+	case v.Kind == findings.KindStuck && l.isQueue():
 		return l.asleep(v)
 	case property == checker.MutualExclusion:
 		return l.overlap(v)
-	case v.Kind == checker.KindStuck:
+	case v.Kind == findings.KindStuck:
 		return l.stuck(v)
-	case v.Kind == checker.KindRemains:
+	case v.Kind == findings.KindRemains:
 		return l.remains(v)
 	default:
 		return nil

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
@@ -112,14 +113,14 @@ func TestLocksAreExplainedEachByItself(t *testing.T) {
 func TestVerdictsFromElsewhere(t *testing.T) {
 	h := twoLocks()
 	for name, v := range map[string]checker.Violation{
-		"a lock that nobody used": {Kind: checker.KindOverlap, Key: "c", Processes: []int{2, 4}},
-		"unknown processes":       {Kind: checker.KindOverlap, Key: "a", Processes: []int{98, 99}, From: time.Hour},
-		"one process":             {Kind: checker.KindOverlap, Key: "a", Processes: []int{2}},
-		"before the first hold":   {Kind: checker.KindOverlap, Key: "a", Processes: []int{2, 4}},
-		"before the first fact":   {Kind: checker.KindStuck, Key: "a"},
+		"a lock that nobody used": {Kind: findings.KindOverlap, Key: "c", Processes: []int{2, 4}},
+		"unknown processes":       {Kind: findings.KindOverlap, Key: "a", Processes: []int{98, 99}, From: time.Hour},
+		"one process":             {Kind: findings.KindOverlap, Key: "a", Processes: []int{2}},
+		"before the first hold":   {Kind: findings.KindOverlap, Key: "a", Processes: []int{2, 4}},
+		"before the first fact":   {Kind: findings.KindStuck, Key: "a"},
 	} {
 		for _, property := range checker.Properties() {
-			if property == checker.Liveness && v.Kind == checker.KindOverlap {
+			if property == checker.Liveness && v.Kind == findings.KindOverlap {
 				continue
 			}
 			found := Find(checker.NewTimeline(h), []checker.Verdict{{Property: property, Violations: []checker.Violation{v}}})

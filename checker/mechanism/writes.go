@@ -9,14 +9,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 )
 
 // reconstruct makes evidence about a lock on one Redis server from its history, which has the commands that changed
 // data. Reads, replies and source lines are missing, and expiries are inferred from the TTLs.
-func reconstruct(tl *checker.Timeline, lock string) *evidence.Log {
+func reconstruct(tl *timeline.Timeline, lock string) *evidence.Log {
 	r := &replay{tl: tl, log: &evidence.Log{Servers: 1}, keys: map[string]*written{}}
 	var e *evidence.Entry
 	for i := range tl.Events {
@@ -54,7 +54,7 @@ const store = "redis"
 
 // replay follows the keys through the commands of a history.
 type replay struct {
-	tl         *checker.Timeline
+	tl         *timeline.Timeline
 	log        *evidence.Log
 	keys       map[string]*written
 	touched    []string // by the entry under way

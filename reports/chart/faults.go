@@ -12,8 +12,8 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 	"github.com/picklock-dev/picklock/reports/wording"
@@ -36,7 +36,7 @@ type fault struct {
 }
 
 // faultsOf are the faults of a run and, if there were any, the moment at which all was healed.
-func faultsOf(tl *checker.Timeline) []fault {
+func faultsOf(tl *timeline.Timeline) []fault {
 	var all []fault
 	for i := range tl.Events {
 		e := &tl.Events[i]

@@ -12,7 +12,9 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/wording"
 )
@@ -28,7 +30,7 @@ const (
 // HolderPlot draws who believed they held the lock when, around a violation or, if it is nil, in a whole run: a lane
 // for each client with its holds and, below them, the lease of the server's record while that names it. Overlaps of
 // holds are marked, and so are GETSET requests, faults and crashes.
-func HolderPlot(tl *checker.Timeline, violation *checker.Violation) (*Figure, error) {
+func HolderPlot(tl *timeline.Timeline, violation *checker.Violation) (*Figure, error) {
 	const most = 20_000 // events of a whole run
 	events := len(tl.Events)
 	if violation == nil && events > most {
@@ -71,8 +73,8 @@ func HolderPlot(tl *checker.Timeline, violation *checker.Violation) (*Figure, er
 
 // nobodyHolds says what it means that nobody gets in, by the kind of violation.
 var nobodyHolds = map[string]string{
-	checker.KindStuck: "waiters but no holder", checker.KindStarvation: "a waiter starves",
-	checker.KindPending: "a call does not return",
+	findings.KindStuck: "waiters but no holder", findings.KindStarvation: "a waiter starves",
+	findings.KindPending: "a call does not return",
 }
 
 // holdWords say what it is to hold.

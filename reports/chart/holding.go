@@ -9,6 +9,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 	"github.com/picklock-dev/picklock/reports/story"
 )
@@ -51,7 +52,7 @@ type holding struct {
 }
 
 // newHolding collects what there is to see of a violation or, if there is none, of a whole run.
-func newHolding(tl *checker.Timeline, violation *checker.Violation) (*holding, error) {
+func newHolding(tl *timeline.Timeline, violation *checker.Violation) (*holding, error) {
 	if tl.Err != nil {
 		return nil, tl.Err
 	}
@@ -101,7 +102,7 @@ func (d *holding) add(m mark) (shown bool) {
 func (d *holding) addLeases() {
 	for _, l := range d.c.Leases() {
 		lane := -1
-		if l.Owner != checker.None {
+		if l.Owner != timeline.None {
 			lane = d.lane(l.Owner)
 		}
 		if lane < 0 {
@@ -123,7 +124,7 @@ func (d *holding) addLeases() {
 func (d *holding) addSwaps() {
 	for _, i := range d.c.Facts {
 		e, process := &d.c.Events[i], d.c.Process(i)
-		if e.Command != "GETSET" || process == checker.None {
+		if e.Command != "GETSET" || process == timeline.None {
 			continue
 		}
 		m := mark{kind: swapped, lane: d.lane(process), process: process, from: e.Time, to: e.Time, detail: overValid}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 	"github.com/picklock-dev/picklock/reports/spacetime"
 	"github.com/picklock-dev/picklock/reports/stats"
@@ -90,7 +91,7 @@ func DrawPlot(kind string, samples ...Sample) (*Figure, error) {
 	if kind == holdersKind || kind == clockKind { // the first has the warning, and the second shows no hold
 		return f, nil
 	}
-	var runs []*checker.Timeline
+	var runs []*timeline.Timeline
 	for _, s := range samples {
 		runs = append(runs, s.Timeline)
 	}

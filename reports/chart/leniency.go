@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/wording"
 )
@@ -24,7 +24,7 @@ func (f *Figure) WithRemark(sentence string) *Figure {
 }
 
 // stoppedHoldersWarning is for runs of a gate, whose holds can be shorter than their work.
-func stoppedHoldersWarning(runs ...*checker.Timeline) string {
+func stoppedHoldersWarning(runs ...*timeline.Timeline) string {
 	var machines []string
 	for _, run := range runs {
 		machines = append(machines, run.StoppedHolders()...)

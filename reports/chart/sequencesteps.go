@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 	"github.com/picklock-dev/picklock/reports/story"
@@ -67,15 +68,15 @@ func pollingRow(steps []story.Step) sequenceStep {
 	return row
 }
 
-var endings = map[checker.Ending]string{
-	checker.EndsReleased: "begins to release", checker.EndsRefused: "learns that it holds nothing",
-	checker.EndsExpired: "its hold reaches its deadline", checker.EndsLost: "learns of the loss",
-	checker.EndsCrashed: "crashes",
+var endings = map[timeline.Ending]string{
+	timeline.EndsReleased: "begins to release", timeline.EndsRefused: "learns that it holds nothing",
+	timeline.EndsExpired: "its hold reaches its deadline", timeline.EndsLost: "learns of the loss",
+	timeline.EndsCrashed: "crashes",
 }
 
 // markEnd gives a hold that ends among the steps a row at which it does. It adds one if the counterexample has none.
 func (s *sequence) markEnd(lock *chronicle.Lock, hold checker.Claim) {
-	if hold.Ending == checker.EndsNot || s.reachesViolation(hold) {
+	if hold.Ending == timeline.EndsNot || s.reachesViolation(hold) {
 		return
 	}
 	machine := lock.Machine(hold.Process)

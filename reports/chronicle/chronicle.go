@@ -10,12 +10,13 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/facts/impact"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // Lock is a history with one lock in view: who is who, who held it when, and what became of its record.
 type Lock struct {
-	*checker.Timeline
+	*timeline.Timeline
 	Key       string
 	CallAt    []int            // for each event: the call that it begins, ends or was caused by; None
 	Facts     []int            // positions of the facts about the lock's record, in order
@@ -24,11 +25,11 @@ type Lock struct {
 	MachineOf map[int]string   // of each process
 	Owners    map[string][]int // the processes that go by an identity, in order of appearance
 	Clocks    clocks
-	calls     []checker.Call
+	calls     []timeline.Call
 }
 
 // Of takes from a timeline what is about one lock.
-func Of(tl *checker.Timeline, lock string) *Lock {
+func Of(tl *timeline.Timeline, lock string) *Lock {
 	c := &Lock{
 		Timeline: tl, calls: tl.Calls(), CallAt: make([]int, len(tl.Events)), Owners: map[string][]int{},
 		Nodes: map[string][]int{}, MachineOf: map[int]string{}, Clocks: readClocks(&tl.Header, tl.Events),
@@ -51,7 +52,7 @@ func (c *Lock) About(lock string) *Lock {
 			other.Facts = append(other.Facts, i)
 		}
 	}
-	for _, claim := range c.Timeline.Claims() {
+	for _, claim := range checker.Claims(c.Timeline) {
 		if claim.Lock == lock {
 			other.Holds = append(other.Holds, claim)
 		}
@@ -82,20 +83,20 @@ func (c *Lock) Process(i int) int {
 	switch {
 	case e.Process >= 0:
 		return e.Process
-	case c.CallAt[i] != checker.None:
+	case c.CallAt[i] != timeline.None:
 		return c.Events[c.calls[c.CallAt[i]].Begin].Process
 	}
 	if on := c.Nodes[e.Node]; e.Process != history.ProcessFault && len(on) > 0 {
 		return on[len(on)-1]
 	}
-	return checker.None
+	return timeline.None
 }
 
 // FactAfter is the first fact about the record after a position, none if there is none.
 func (c *Lock) FactAfter(position int) int {
 	k, _ := slices.BinarySearch(c.Facts, position+1)
 	if k == len(c.Facts) {
-		return checker.None
+		return timeline.None
 	}
 	return c.Facts[k]
 }
@@ -115,8 +116,8 @@ func (c *Lock) Names(processes []int) string {
 // known. The record is the one that the fact at position set.
 func (c *Lock) OwnerOf(r *history.Record, position int) int {
 	processes := c.Owners[r.Owner]
-	writer := checker.None
-	if position != checker.None {
+	writer := timeline.None
+	if position != timeline.None {
 		writer = c.Process(position)
 	}
 	switch {
@@ -128,7 +129,7 @@ func (c *Lock) OwnerOf(r *history.Record, position int) int {
 
 // OwnerName renders whom a record names.
 func (c *Lock) OwnerName(r *history.Record, position int) string {
-	if owner := c.OwnerOf(r, position); owner != checker.None {
+	if owner := c.OwnerOf(r, position); owner != timeline.None {
 		return c.Name(owner)
 	}
 	if r.Owner == "" {
@@ -138,7 +139,7 @@ func (c *Lock) OwnerName(r *history.Record, position int) string {
 }
 
 // FaultEnd is when a fault that struck for a while was over: after its time, or when all was healed.
-func FaultEnd(tl *checker.Timeline, i int) time.Duration {
+func FaultEnd(tl *timeline.Timeline, i int) time.Duration {
 	return impact.End(tl.History, i, func(text string) history.Fault {
 		return history.Fault{For: ReadFault(text).For} //nolint:forbidigo // package impact cannot parse the text
 	})
@@ -160,7 +161,7 @@ func (c *Lock) LeaseEnd(i int) (time.Duration, bool) {
 		end = max(c.Clocks.At(e.Record.Expires), e.Time)
 	}
 	next := c.FactAfter(i)
-	if next == checker.None {
+	if next == timeline.None {
 		return end, true
 	}
 	n := &c.Events[next]
@@ -181,7 +182,7 @@ func (c *Lock) LeaseEnd(i int) (time.Duration, bool) {
 }
 
 // LockOf is the lock that a violation is about. One at a resource is about the lock that guards it.
-func LockOf(tl *checker.Timeline, v checker.Violation) string {
+func LockOf(tl *timeline.Timeline, v checker.Violation) string {
 	only := ""
 	for i := range tl.Events {
 		if e := &tl.Events[i]; Acquires(e) {
@@ -251,7 +252,7 @@ func (c *Lock) Leases() []Lease {
 			From:  e.Time,
 			To:    c.Events[len(c.Events)-1].Time,
 		}
-		if l.Next != checker.None {
+		if l.Next != timeline.None {
 			l.To = c.Events[l.Next].Time
 		}
 		l.Ends = l.To
@@ -283,7 +284,7 @@ func (c *Lock) conflicting(holders []int) []int {
 				others = append(others, c.Holds[k])
 			}
 		}
-		return !c.Conflicts(c.Holds[i], others)
+		return !checker.Conflicts(c.Timeline, c.Holds[i], others)
 	})
 }
 

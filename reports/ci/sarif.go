@@ -212,7 +212,7 @@ func sarifRuleOf(x placed) sarifRule {
 	}
 	if description == "" {
 		description = "The code under test violates " + id + ": " +
-			cmp.Or(checker.Property(id).About(), "see the message") + "."
+			cmp.Or(checker.About(checker.Property(id)), "see the message") + "."
 	}
 	return sarifRule{
 		ID: id, ShortDescription: sarifText(short),

@@ -9,12 +9,13 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/reports/spacetime"
 )
 
 // Run is the input of an export.
 type Run struct {
-	Timeline *checker.Timeline
+	Timeline *timeline.Timeline
 	Page     *spacetime.Page
 	Verdicts []checker.Verdict
 }
@@ -211,7 +212,7 @@ func named(f, key string) string {
 }
 
 func (t *tracer) addHolds() {
-	for _, c := range t.run.Timeline.Claims() {
+	for _, c := range checker.Claims(t.run.Timeline) {
 		about := arguments{{"ending", string(c.Ending)}}
 		about.number("token", c.Token)
 		about.number("acquire_event", c.Acquire)

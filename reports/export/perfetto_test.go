@@ -266,7 +266,7 @@ func complain(t *testing.T, run export.Run, events []traceEvent) {
 			want["fault i"]++
 		}
 	}
-	want["hold b"] = len(run.Timeline.Claims())
+	want["hold b"] = len(checker.Claims(run.Timeline))
 	for _, v := range run.Verdicts {
 		want["violation b"] += len(v.Violations)
 	}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/reports/spacetime"
 )
@@ -183,7 +184,7 @@ type step struct {
 func (t *tracer) addCounts() {
 	holders, waiters := map[string][]step{}, map[string][]step{}
 	var locks []string
-	for _, c := range t.run.Timeline.Claims() {
+	for _, c := range checker.Claims(t.run.Timeline) {
 		holders[c.Lock] = append(holders[c.Lock], step{c.Start, 1}, step{c.End, -1})
 	}
 	waiting := map[int]string{}

@@ -8,7 +8,9 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/faults/faultkind"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
@@ -104,13 +106,13 @@ func (m *pageMaker) addOverlaps(c *chronicle.Lock) {
 func (m *pageMaker) addLease(c *chronicle.Lock, l chronicle.Lease) {
 	record := c.Events[l.Fact].Record
 	lane := func(process int) int {
-		if process == checker.None {
+		if process == timeline.None {
 			return spacetime.None
 		}
 		return m.processLane(process)
 	}
 	end := spacetime.None
-	if l.Next != checker.None {
+	if l.Next != timeline.None {
 		end = m.row[l.Next]
 	}
 	name := c.OwnerName(record, l.Fact)
@@ -210,7 +212,7 @@ func (m *pageMaker) addBands(verdicts []checker.Verdict) {
 	m.addAbsences()
 	for _, v := range verdicts {
 		for _, violation := range v.Violations {
-			if violation.Kind == checker.KindStuck || violation.Kind == checker.KindStarvation {
+			if violation.Kind == findings.KindStuck || violation.Kind == findings.KindStarvation {
 				m.page.Bands = append(m.page.Bands, spacetime.Band{
 					Kind: spacetime.Trouble, From: violation.From, To: violation.To, Label: story.Label(violation.Kind),
 				})

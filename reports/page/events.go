@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/chronicle"
@@ -76,7 +76,7 @@ func (w *weaver) instant(e, toE, h, toH int) {
 func (w *weaver) slot(h, from, to int) int {
 	event := &w.events[h]
 	lane := w.laneOf(event)
-	after, before := checker.None, checker.None
+	after, before := timeline.None, timeline.None
 	for k := from; k < to; k++ {
 		x := &w.entries[k]
 		switch kind := x.Kind; {
@@ -87,7 +87,7 @@ func (w *weaver) slot(h, from, to int) int {
 				after = k + 1
 			}
 		case kind == spacetime.Send:
-			if w.lane(x.From) == lane && before == checker.None {
+			if w.lane(x.From) == lane && before == timeline.None {
 				before = k
 			}
 		case w.placeOf(x) != lane:
@@ -97,9 +97,9 @@ func (w *weaver) slot(h, from, to int) int {
 		}
 	}
 	switch {
-	case after != checker.None:
+	case after != timeline.None:
 		return after
-	case before != checker.None:
+	case before != timeline.None:
 		return before
 	}
 	return from
@@ -232,7 +232,7 @@ func (m *pageMaker) readable(text string) string {
 			part := storedRecord.FindStringSubmatch(match)
 			owner := part[4] + "/" + part[3] + "/" + part[5]
 			expires, _ := strconv.ParseInt(part[2], 10, 64)
-			return "‹" + m.c.OwnerName(&history.Record{Owner: owner}, checker.None) + " ×" + part[1] + " " +
+			return "‹" + m.c.OwnerName(&history.Record{Owner: owner}, timeline.None) + " ×" + part[1] + " " +
 				m.lasts(&history.Record{Expires: expires}, 0) + "›"
 		})
 	}

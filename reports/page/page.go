@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
 	"github.com/picklock-dev/picklock/checker/facts/subject"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/chronicle"
@@ -23,7 +24,7 @@ import (
 // engine has traced; without them the page shows what is in the history, which has no messages. The source files that
 // the story cites are read from disk.
 func New(
-	tl *checker.Timeline, verdicts []checker.Verdict, violation *story.Story, entries []spacetime.Entry,
+	tl *timeline.Timeline, verdicts []checker.Verdict, violation *story.Story, entries []spacetime.Entry,
 ) *spacetime.Page {
 	return WithEvidence(tl, verdicts, violation, entries, nil)
 }
@@ -31,7 +32,7 @@ func New(
 // WithEvidence is New with the evidence of a simulated run, which may be nil. With it, each thread has a lane, and the
 // servers' lanes show who wrote the keys.
 func WithEvidence(
-	tl *checker.Timeline, verdicts []checker.Verdict, violation *story.Story, entries []spacetime.Entry,
+	tl *timeline.Timeline, verdicts []checker.Verdict, violation *story.Story, entries []spacetime.Entry,
 	log *evidence.Log,
 ) *spacetime.Page {
 	m := newPageMaker(tl, entries, log)
@@ -64,7 +65,7 @@ type pageMaker struct {
 	words     map[string]string // labels of messages that have come up
 }
 
-func newPageMaker(tl *checker.Timeline, entries []spacetime.Entry, log *evidence.Log) *pageMaker {
+func newPageMaker(tl *timeline.Timeline, entries []spacetime.Entry, log *evidence.Log) *pageMaker {
 	m := &pageMaker{
 		events: tl.Events, entries: entries, page: &spacetime.Page{Title: chronicle.RunName(&tl.Header)},
 		lanes: map[string]int{}, row: make([]int, len(tl.Events)), words: map[string]string{},

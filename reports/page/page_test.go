@@ -9,12 +9,13 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/internal/dev/sample"
 	"github.com/picklock-dev/picklock/reports/spacetime"
 )
 
 // traced is a history and its trace.
-func traced(t testing.TB) (*checker.Timeline, []spacetime.Entry) {
+func traced(t testing.TB) (*timeline.Timeline, []spacetime.Entry) {
 	t.Helper()
 	entries, err := spacetime.ReadTrace(strings.NewReader(sample.Trace))
 	if err != nil {

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
@@ -16,11 +16,11 @@ import (
 
 // functionLabels replace those of a lock.
 var functionLabels = map[string]string{
-	checker.KindOverlap:   "The work ran twice at once",
-	checker.KindUngranted: "The work ran without the lock",
-	lockcode.Panic:        "The application failed",
-	lockcode.Exit:         "The application failed",
-	lockcode.Spin:         "The application failed",
+	findings.KindOverlap:   "The work ran twice at once",
+	findings.KindUngranted: "The work ran without the lock",
+	lockcode.Panic:         "The application failed",
+	lockcode.Exit:          "The application failed",
+	lockcode.Spin:          "The application failed",
 }
 
 // functionStep words an event of a client, and reports whether only a job or a loop has such a step.
@@ -112,5 +112,5 @@ func site(s Source) string {
 
 // isFunctionWait reports whether a violation is a time in which a job or a loop got nothing done.
 func isFunctionWait(kind string) bool {
-	return slices.Contains([]string{checker.KindNoWork, checker.KindNoDuty}, kind)
+	return slices.Contains([]string{findings.KindNoWork, findings.KindNoDuty}, kind)
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
@@ -14,66 +15,66 @@ import (
 
 // labels say in a few words what each kind of violation is.
 var labels = map[string]string{
-	checker.KindOverlap:            "Two holders at once",
-	checker.KindTwoLeaders:         "Two leaders at once",
-	checker.KindGrantOverlap:       "Granted twice by the server",
-	checker.KindUngranted:          "Acquired without a grant",
-	checker.KindIllegalAcquire:     "Acquired while it was held",
-	checker.KindIllegalRefusal:     "Refused while it was free",
-	checker.KindIllegalQuery:       "A query gave a wrong answer",
-	checker.KindIllegalRelease:     "Released by a client that did not hold it",
-	checker.KindIllegalDenial:      "The owner's release was refused",
-	checker.KindForeignRelease:     "A release freed another client's lock",
-	checker.KindReleaseWithoutHold: "A release without a hold succeeded",
-	checker.KindHolderRefused:      "A holder could not release",
-	checker.KindLossUntold:         "A lost lock was not reported",
-	checker.KindNeedlessError:      "An unprovoked error",
-	checker.KindNotRenewed:         "A hold was not renewed",
-	checker.KindWrongCount:         "Client and server disagree on the hold count",
-	checker.KindFreedInside:        "An inner release freed the lock",
-	checker.KindEarlyGrant:         "Granted before the lease expired",
-	checker.KindLateWrite:          "A write after the lease expired",
-	checker.KindStaleWrite:         "A write by a former holder",
-	checker.KindWriteWithoutHold:   "A write without the lock",
-	checker.KindTokenAccepted:      "A write with a stale token was accepted",
-	checker.KindTokenFell:          "A fencing token decreased",
-	checker.KindTokenReused:        "A fencing token was issued twice",
-	checker.KindTokenChanged:       "A token changed inside one hold",
-	checker.KindTokenUnknown:       "A write with a token that was never issued",
-	checker.KindFalseRefusal:       "Refused without contention",
-	checker.KindPhantomEffect:      "A refused acquire took effect",
-	checker.KindClobbered:          "An unexpired lock was overwritten",
-	checker.KindOvertaken:          "A waiter was overtaken",
-	checker.KindStuck:              "The lock is stuck",
-	checker.KindOrphan:             "A lock was leaked",
-	checker.KindRemains:            "An expired lock is never deleted",
-	checker.KindPending:            "A call takes too long",
-	checker.KindStarvation:         "A waiter starves",
-	checker.KindErrors:             "A client gets nothing but errors",
-	checker.KindSessionRemains:     "A lock outlived its session",
+	findings.KindOverlap:            "Two holders at once",
+	findings.KindTwoLeaders:         "Two leaders at once",
+	findings.KindGrantOverlap:       "Granted twice by the server",
+	findings.KindUngranted:          "Acquired without a grant",
+	findings.KindIllegalAcquire:     "Acquired while it was held",
+	findings.KindIllegalRefusal:     "Refused while it was free",
+	findings.KindIllegalQuery:       "A query gave a wrong answer",
+	findings.KindIllegalRelease:     "Released by a client that did not hold it",
+	findings.KindIllegalDenial:      "The owner's release was refused",
+	findings.KindForeignRelease:     "A release freed another client's lock",
+	findings.KindReleaseWithoutHold: "A release without a hold succeeded",
+	findings.KindHolderRefused:      "A holder could not release",
+	findings.KindLossUntold:         "A lost lock was not reported",
+	findings.KindNeedlessError:      "An unprovoked error",
+	findings.KindNotRenewed:         "A hold was not renewed",
+	findings.KindWrongCount:         "Client and server disagree on the hold count",
+	findings.KindFreedInside:        "An inner release freed the lock",
+	findings.KindEarlyGrant:         "Granted before the lease expired",
+	findings.KindLateWrite:          "A write after the lease expired",
+	findings.KindStaleWrite:         "A write by a former holder",
+	findings.KindWriteWithoutHold:   "A write without the lock",
+	findings.KindTokenAccepted:      "A write with a stale token was accepted",
+	findings.KindTokenFell:          "A fencing token decreased",
+	findings.KindTokenReused:        "A fencing token was issued twice",
+	findings.KindTokenChanged:       "A token changed inside one hold",
+	findings.KindTokenUnknown:       "A write with a token that was never issued",
+	findings.KindFalseRefusal:       "Refused without contention",
+	findings.KindPhantomEffect:      "A refused acquire took effect",
+	findings.KindClobbered:          "An unexpired lock was overwritten",
+	findings.KindOvertaken:          "A waiter was overtaken",
+	findings.KindStuck:              "The lock is stuck",
+	findings.KindOrphan:             "A lock was leaked",
+	findings.KindRemains:            "An expired lock is never deleted",
+	findings.KindPending:            "A call takes too long",
+	findings.KindStarvation:         "A waiter starves",
+	findings.KindErrors:             "A client gets nothing but errors",
+	findings.KindSessionRemains:     "A lock outlived its session",
 
-	checker.KindNotExtended:     "A hold was not extended",
-	checker.KindUnrecovered:     "The lock has not recovered",
-	checker.KindLossUnsignalled: "A loss was not signalled",
-	checker.KindForeignRenewal:  "A former holder renewed its successor's key",
-	checker.KindLostExtended:    "A lost hold was extended",
-	checker.KindBlocked:         "A waiter was kept out without a conflict",
-	checker.KindKeyOrder:        "Keys were acquired in opposite orders",
+	findings.KindNotExtended:     "A hold was not extended",
+	findings.KindUnrecovered:     "The lock has not recovered",
+	findings.KindLossUnsignalled: "A loss was not signalled",
+	findings.KindForeignRenewal:  "A former holder renewed its successor's key",
+	findings.KindLostExtended:    "A lost hold was extended",
+	findings.KindBlocked:         "A waiter was kept out without a conflict",
+	findings.KindKeyOrder:        "Keys were acquired in opposite orders",
 
-	checker.KindReleasedEarly:   "The work ran without the lock",
-	checker.KindLeftBehind:      "The lock was left behind",
-	checker.KindSkippedPeriod:   "A period had no work",
-	checker.KindRepeated:        "The work was done twice in one period",
-	checker.KindBrokenInvariant: "The invariant does not hold",
-	checker.KindNoWork:          "The work is not done any more",
-	checker.KindTurns:           "Two leaders take turns",
-	checker.KindLeaderChanged:   "The leader changed without a fault",
-	checker.KindDutyAfterStop:   "A stopped loop did the duty",
-	checker.KindNoDuty:          "Nobody leads",
+	findings.KindReleasedEarly:   "The work ran without the lock",
+	findings.KindLeftBehind:      "The lock was left behind",
+	findings.KindSkippedPeriod:   "A period had no work",
+	findings.KindRepeated:        "The work was done twice in one period",
+	findings.KindBrokenInvariant: "The invariant does not hold",
+	findings.KindNoWork:          "The work is not done any more",
+	findings.KindTurns:           "Two leaders take turns",
+	findings.KindLeaderChanged:   "The leader changed without a fault",
+	findings.KindDutyAfterStop:   "A stopped loop did the duty",
+	findings.KindNoDuty:          "Nobody leads",
 
-	checker.KindLeftover:     "Something was left behind",
-	checker.KindNeedlessWait: "A needless wait",
-	checker.KindStoppedWork:  "Long work can never finish",
+	findings.KindLeftover:     "Something was left behind",
+	findings.KindNeedlessWait: "A needless wait",
+	findings.KindStoppedWork:  "Long work can never finish",
 
 	lockcode.Panic:     "The lock's code failed",
 	lockcode.Exit:      "The lock's code failed",
@@ -88,10 +89,10 @@ func Label(kind string) string { return cmp.Or(labels[kind], "Violated") }
 // headline says what was violated.
 func headline(h *history.History, v checker.Violation) string {
 	label := cmp.Or(voiceOf(&h.Header).labels[v.Kind], Label(v.Kind))
-	if v.Kind == checker.KindOverlap && len(v.Processes) > 2 {
+	if v.Kind == findings.KindOverlap && len(v.Processes) > 2 {
 		label = "Too many holders"
 	}
-	if v.Kind == checker.KindLeaderChanged && slices.ContainsFunc(h.Events, func(e history.Event) bool {
+	if v.Kind == findings.KindLeaderChanged && slices.ContainsFunc(h.Events, func(e history.Event) bool {
 		return e.F == history.FaultApplied && e.Time < v.From
 	}) {
 		label = "The machines do not settle on one leader after a fault"

@@ -87,7 +87,7 @@ func shrink(
 ) (*search.Shrunk, time.Duration) {
 	t.Helper()
 	property, mechanism := checker.Property(""), find.What
-	if checker.Property(find.What).About() != "" {
+	if checker.About(checker.Property(find.What)) != "" {
 		property, mechanism = checker.Property(find.What), ""
 	}
 	for seed := uint64(1); seed <= uint64(find.Within); seed++ {

@@ -9,7 +9,9 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/chronicle"
@@ -290,11 +292,11 @@ func (t *teller) faultEnds() (steps []ranked) {
 // holdEnds are the deadlines at which clients stopped relying on the lock.
 func (t *teller) holdEnds() (steps []ranked) {
 	text := "its hold reaches its deadline"
-	if t.violation.Kind == checker.KindTwoLeaders {
+	if t.violation.Kind == findings.KindTwoLeaders {
 		text += " without a loss signal, which a leader waits for"
 	}
 	for _, hold := range t.c.Holds {
-		if hold.Ending == checker.EndsExpired && t.involves(hold.Process) && hold.End > max(t.since, hold.Start) {
+		if hold.Ending == timeline.EndsExpired && t.involves(hold.Process) && hold.End > max(t.since, hold.Start) {
 			words := text
 			if !slices.ContainsFunc(t.c.Events, func(e history.Event) bool {
 				return e.Process == hold.Process && e.Deadline == hold.End

@@ -13,6 +13,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/reports/chronicle"
@@ -97,7 +98,7 @@ type Step struct {
 // Tell explains a violation from the history alone. The finding names its bug pattern and may be nil. Equal arguments
 // give equal stories.
 func Tell(
-	tl *checker.Timeline, property checker.Property, violation checker.Violation, finding *mechanism.Finding,
+	tl *timeline.Timeline, property checker.Property, violation checker.Violation, finding *mechanism.Finding,
 ) Story {
 	return Explain(tl, property, violation, finding, nil)
 }
@@ -105,7 +106,7 @@ func Tell(
 // Explain is Tell with the Evidence of a simulated run's outcome, which may be nil. With it, steps show commands,
 // replies and source lines, and a cause is derived from the changes to the servers' data.
 func Explain(
-	tl *checker.Timeline, property checker.Property, violation checker.Violation, finding *mechanism.Finding,
+	tl *timeline.Timeline, property checker.Property, violation checker.Violation, finding *mechanism.Finding,
 	log *evidence.Log,
 ) Story {
 	// The finding of a user-supplied lock is inferred from its commands. It is printed only if the data confirms it.

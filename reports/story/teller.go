@@ -6,13 +6,15 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/cause"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 
 // none stands for "no such position" wherever a position is kept.
-const none = checker.None
+const none = timeline.None
 
 // teller picks what a story is made of.
 type teller struct {
@@ -35,7 +37,7 @@ type teller struct {
 	data    *dataLog      // nil without evidence
 }
 
-func newTeller(tl *checker.Timeline, violation checker.Violation, finding *mechanism.Finding) *teller {
+func newTeller(tl *timeline.Timeline, violation checker.Violation, finding *mechanism.Finding) *teller {
 	t := &teller{
 		c: chronicle.Of(tl, chronicle.LockOf(tl, violation)), violation: violation, finding: finding, cause: none,
 		spans: map[int][]stretch{}, voice: voiceOf(&tl.Header),
@@ -54,7 +56,7 @@ func newTeller(tl *checker.Timeline, violation checker.Violation, finding *mecha
 		t.spans[claim.Process] = append(t.spans[claim.Process], t.spanOf(claim))
 	}
 	switch violation.Kind {
-	case checker.KindStuck, checker.KindStarvation, checker.KindPending, checker.KindBlocked, checker.KindKeyOrder:
+	case findings.KindStuck, findings.KindStarvation, findings.KindPending, findings.KindBlocked, findings.KindKeyOrder:
 		t.waiting = true
 	default:
 		t.waiting = isFunctionWait(violation.Kind)
@@ -97,7 +99,7 @@ func (t *teller) nameEvents() {
 		}
 		t.named = append(t.named, i)
 	}
-	if t.violation.Kind == checker.KindPending { // for whom it waited
+	if t.violation.Kind == findings.KindPending { // for whom it waited
 		if k := t.lastFactBy(t.violation.From); k != none && t.c.Events[k].Record != nil && !slices.Contains(t.named, k) {
 			t.named = append(t.named, k)
 			slices.Sort(t.named)
@@ -200,7 +202,7 @@ func (t *teller) findWindow() {
 		t.first = i // a record that was gone when the next came
 	}
 	if id := t.c.CallAt[t.last]; id != none && t.calls[id].end != none && t.c.Events[t.last].F != history.Write &&
-		t.violation.Kind != checker.KindOverlap {
+		t.violation.Kind != findings.KindOverlap {
 		t.last = max(t.last, t.calls[id].end)
 	}
 	for i := t.last + 1; i < len(t.c.Events) && t.c.Events[i].Time <= t.violation.To; i++ {
@@ -274,7 +276,7 @@ func (t *teller) findLeadUp() {
 // findFirstErrors goes back to where a client that gets nothing but errors began to fail.
 func (t *teller) findFirstErrors() {
 	// A failed probe names no process if it did not fail again when its calls were to be recorded.
-	if t.violation.Kind != checker.KindErrors || len(t.violation.Processes) == 0 {
+	if t.violation.Kind != findings.KindErrors || len(t.violation.Processes) == 0 {
 		return
 	}
 	process := t.violation.Processes[0]
@@ -322,7 +324,7 @@ func (t *teller) beside(i int) bool {
 
 // Window is the time that the story of a violation is about. What came long before is left to the story, so that the
 // violation itself can be seen.
-func Window(tl *checker.Timeline, violation checker.Violation) (from, to time.Duration) {
+func Window(tl *timeline.Timeline, violation checker.Violation) (from, to time.Duration) {
 	t := newTeller(tl, violation, nil)
 	from, to = t.c.Events[t.first].Time, max(t.endTime(), violation.To)
 	if t.cause != none {
@@ -386,7 +388,7 @@ func (t *teller) until() time.Duration {
 }
 
 func (t *teller) overlaps() bool {
-	return t.violation.Kind == checker.KindOverlap || t.violation.Kind == checker.KindTwoLeaders
+	return t.violation.Kind == findings.KindOverlap || t.violation.Kind == findings.KindTwoLeaders
 }
 
 // lastFactBy is the last fact about the record at or before an instant, none if there is none.

@@ -12,7 +12,7 @@ import (
 
 // TestEveryKindHasWords reads the kinds of violations from where they are declared: a new one needs a headline.
 func TestEveryKindHasWords(t *testing.T) {
-	file, err := parser.ParseFile(token.NewFileSet(), filepath.Join("..", "..", "checker", "verdict.go"), nil, 0)
+	file, err := parser.ParseFile(token.NewFileSet(), filepath.Join("..", "..", "checker", "findings", "kinds.go"), nil, 0)
 	if err != nil {
 		t.Fatal(err)
 	}

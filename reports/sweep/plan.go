@@ -250,7 +250,7 @@ func (t *Totals) unexercisedFinds() string {
 		idle := t.Only(func(c *Cell) bool { return c.Unexercised[find] == c.decided(find) })
 		gaps := idle.gaps(shortfall{runs: func(c *Cell) int { return c.Unexercised[find] }})
 		property := checker.Property(find)
-		if !property.Known() && !measure.IsResult(property) {
+		if !checker.IsProperty(property) && !measure.IsResult(property) {
 			property = checker.MutualExclusion
 		}
 		text := fmt.Sprintf("No run exercised %s: %s.", property, listGaps(gaps, t.placeText))

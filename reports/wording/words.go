@@ -75,8 +75,8 @@ func FindNote(finds []string, ofTable bool) (note string) {
 			note += fmt.Sprintf("In bug %s, %s. ", m.Ref, m.About)
 		} else if ofTable && find == string(checker.Linearizability) {
 			note += "Grants are linearizable if one lock, whose holds can expire, can have given them all. "
-		} else if p := checker.Property(find); p != checker.Liveness && p.About() != "" {
-			note += fmt.Sprintf("The property %s requires that %s. ", find, p.About())
+		} else if p := checker.Property(find); p != checker.Liveness && checker.About(p) != "" {
+			note += fmt.Sprintf("The property %s requires that %s. ", find, checker.About(p))
 		} else {
 			note += resultNotes[p]
 		}

@@ -102,7 +102,7 @@ func (e *baselineEntry) read(locks *runner.Locks) (KnownViolation, error) {
 		return wrong(e.Implementation, "implementation: %w", err)
 	}
 	k.Implementation = lock.Name
-	if !checker.Property(k.What).Known() && !mechanism.Known(k.What) && k.What != string(Leaks) {
+	if !checker.IsProperty(checker.Property(k.What)) && !mechanism.Known(k.What) && k.What != string(Leaks) {
 		return wrong(e.Find, "find %q: want a property, a bug pattern or %s", k.What, Leaks)
 	}
 	if k.Reason == "" {

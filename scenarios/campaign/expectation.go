@@ -43,7 +43,7 @@ func (j *judging) finds() {
 // firstOf is the first seed that showed a mechanism, by its name or number, or a violation of a property.
 func (row *Row) firstOf(what string) (first uint64, found bool) {
 	for _, p := range row.Properties {
-		if checker.Property(what).Covers(p.Property) && p.Violated > 0 && (!found || p.Seed < first) {
+		if checker.Covers(checker.Property(what), p.Property) && p.Violated > 0 && (!found || p.Seed < first) {
 			first, found = p.Seed, true
 		}
 	}
@@ -61,7 +61,7 @@ func (row *Row) firstOf(what string) (first uint64, found bool) {
 // accepts reports whether the scenario or the baseline names a property, or a bug pattern that violated it.
 func (row *Row) accepts(p checker.Property) bool {
 	names := func(what string) bool {
-		return checker.Property(what).Covers(p) || slices.ContainsFunc(row.Mechanisms, func(m tally.Mechanism) bool {
+		return checker.Covers(checker.Property(what), p) || slices.ContainsFunc(row.Mechanisms, func(m tally.Mechanism) bool {
 			return slices.Contains(m.Properties, p) && mechanism.Is(m.Number, what)
 		})
 	}

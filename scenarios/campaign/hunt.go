@@ -14,14 +14,14 @@ import (
 // recognised, by name or number, or both. Without either it is what the scenario says must be found in this lock, the
 // most telling first, and where it says nothing, any broken guarantee.
 func Prey(s *scenarios.Scenario, implementation, property, by string) ([]runner.Wanted, error) {
-	if property == "" && !mechanism.Known(by) && checker.Property(by).Known() {
+	if property == "" && !mechanism.Known(by) && checker.IsProperty(checker.Property(by)) {
 		property, by = by, ""
 	}
 	if by != "" && !mechanism.Known(by) {
 		return nil, fmt.Errorf("no bug pattern is named %q: want a number or a name, such as %s or %s", by,
 			mechanism.LoserEnters.Ref, mechanism.LoserEnters.Name)
 	}
-	if property != "" && !checker.Property(property).Known() {
+	if property != "" && !checker.IsProperty(checker.Property(property)) {
 		return nil, fmt.Errorf("no property is named %q: want one of %v", property, checker.Properties())
 	}
 	if property != "" || by != "" {

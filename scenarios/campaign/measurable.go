@@ -32,7 +32,7 @@ func unmeasurableProperty(s *scenarios.Scenario, lock impl.Entry, p checker.Prop
 	g, blackBox := lock.Guarantees, s.IsBlackBox(lock)
 	isFencing := p == checker.TokenOrder || p == checker.ResourceFenced
 	switch {
-	case blackBox && p.NeedsDecodedData() && !p.IsProbed():
+	case blackBox && checker.NeedsDecodedData(p) && !checker.IsProbed(p):
 		return fmt.Sprintf("%s is checked as a black box, and only a built-in lock's decoded data show this in a workload",
 			lock.Name)
 	case blackBox && p == checker.Clobber && s.Server != scenarios.RedisMachine:
@@ -105,7 +105,7 @@ func (s *Sweep) transport() runner.Transport {
 // isIncomparable reports whether a black box and decoded data show a property differently. A black box shows a wrong
 // release or hold count only if an overlap follows, and its lost wake-ups include the waits behind a leftover key.
 func isIncomparable(p checker.Property) bool {
-	return p.NeedsDecodedData() || p == checker.ReleaseByOwner || p == checker.Reentrancy || p == checker.LostWakeUp
+	return checker.NeedsDecodedData(p) || p == checker.ReleaseByOwner || p == checker.Reentrancy || p == checker.LostWakeUp
 }
 
 // countOnlyComparable leaves out of a run what not all locks of a mixed sweep can show alike.
@@ -139,7 +139,7 @@ func refuseUnmeasurable(cells []sweepCell, finds string) error {
 				return fmt.Errorf("--find %s: %s", find, why)
 			}
 		}
-		if cells[0].mixed && slices.ContainsFunc(checker.Property(find).Members(), isIncomparable) {
+		if cells[0].mixed && slices.ContainsFunc(checker.Members(checker.Property(find)), isIncomparable) {
 			return fmt.Errorf("--find %s: it is checked differently in a black box and in a built-in lock's decoded "+
 				"data; give the scenario \"black-box: true\" to compare them", find)
 		}

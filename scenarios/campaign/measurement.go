@@ -8,6 +8,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -47,7 +48,7 @@ func withoutProbes(outcome *runner.Outcome) (verdicts []checker.Verdict, probed 
 func countOnlyAskedProbes(run *measure.SweepRun, probed []string) {
 	for _, shown := range probed {
 		names := func(find string) bool {
-			return mechanism.Is(shown, find) || checker.Property(find).Covers(checker.Property(shown))
+			return mechanism.Is(shown, find) || checker.Covers(checker.Property(find), checker.Property(shown))
 		}
 		if run.Find != "" && slices.ContainsFunc(strings.Split(run.Find, ","), names) {
 			run.Result = checker.Violated
@@ -58,7 +59,7 @@ func countOnlyAskedProbes(run *measure.SweepRun, probed []string) {
 }
 
 // workloadOnly leaves out the calls of a failed recovery check.
-func workloadOnly(outcome *runner.Outcome) *checker.Timeline {
+func workloadOnly(outcome *runner.Outcome) *timeline.Timeline {
 	h := *outcome.Timeline.History
 	end := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.F == history.WorkloadEnd })
 	if !outcome.Unrecovered || end < 0 {

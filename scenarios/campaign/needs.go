@@ -13,6 +13,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/severity"
 	"github.com/picklock-dev/picklock/checker/facts/impact"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/faults/faultkind"
@@ -45,7 +46,7 @@ func isClient(machine string) bool {
 // involved returns the clients that can have had a part in a violation by a time. An overlap takes an action, so a
 // client that only read or was refused has no part in one. Other violations can come from what a client failed to do.
 func (r failedRun) involved(v checker.Violation, by time.Duration) map[string]bool {
-	anyCall := r.log == nil || v.Kind != checker.KindOverlap && v.Kind != checker.KindTwoLeaders
+	anyCall := r.log == nil || v.Kind != findings.KindOverlap && v.Kind != findings.KindTwoLeaders
 	clients := map[string]bool{}
 	for _, machine := range v.Nodes {
 		clients[machine] = true

@@ -9,6 +9,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/explain/accepted"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/severity"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 )
@@ -48,7 +49,7 @@ func TestNeeds(t *testing.T) {
 		entry, injected string
 	}
 	// The overlap of c1 and c2 comes after the second fault.
-	overlap := checker.Violation{Kind: checker.KindOverlap, From: time.Second, Nodes: []string{"c1", "c2"}}
+	overlap := checker.Violation{Kind: findings.KindOverlap, From: time.Second, Nodes: []string{"c1", "c2"}}
 	for plan, want := range map[string]needs{ // order-free: each is checked alone
 		"heal":                                  {severity.NoFault, 0, none, none},
 		"cancel caller of c1":                   {severity.FailedCall, 0, fault, fault},
@@ -84,7 +85,7 @@ func TestNeeds(t *testing.T) {
 
 func TestARefusedClientCanCauseAStall(t *testing.T) {
 	var d Defect
-	if d.setNeeds(runWith(t, "crash c4"), checker.Violation{Kind: checker.KindNoDuty}); d.Needs != accepted.NeedsFault {
+	if d.setNeeds(runWith(t, "crash c4"), checker.Violation{Kind: findings.KindNoDuty}); d.Needs != accepted.NeedsFault {
 		t.Errorf("it needs %s", d.Needs)
 	}
 }

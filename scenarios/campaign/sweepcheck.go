@@ -142,7 +142,7 @@ func (c *sweepCell) missedFaults(t *Tally) (missed []string) {
 func (c *sweepCell) unchecked(t *Tally) (finds []string) {
 	for find := range strings.SplitSeq(c.labels.Find, ",") {
 		property := checker.Property(find)
-		checked := func(p tally.Property) bool { return property.Covers(p.Property) && p.Skipped == 0 }
+		checked := func(p tally.Property) bool { return checker.Covers(property, p.Property) && p.Skipped == 0 }
 		switch {
 		case mechanism.Known(find):
 			if !recognizesPatterns(c.scenario, c.lock) {
@@ -166,15 +166,15 @@ func withoutVerdict(run *measure.SweepRun, t *Tally) (undecided, unexercised []s
 		}
 		gaveUp, exercised := t.Unsupported.Seeds > 0, run.Result != checker.Unknown
 		property := checker.Property(find)
-		isProperty := property.Known() || measure.IsResult(property)
+		isProperty := checker.IsProperty(property) || measure.IsResult(property)
 		if isProperty {
 			exercised = property == checker.LockCode
 		}
 		for _, p := range t.Properties {
 			// The table's second verdict is asked only of an overlap, and no bug pattern rests on it.
 			mayHide := !isProperty && (p.Property != checker.Linearizability || !run.TableResults)
-			gaveUp = gaveUp || p.GaveUp > 0 && (mayHide || property.Covers(p.Property))
-			exercised = exercised || p.Holds > 0 && property.Covers(p.Property)
+			gaveUp = gaveUp || p.GaveUp > 0 && (mayHide || checker.Covers(property, p.Property))
+			exercised = exercised || p.Holds > 0 && checker.Covers(property, p.Property)
 		}
 		if gaveUp {
 			undecided = append(undecided, find)

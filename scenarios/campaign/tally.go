@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/faults"
@@ -139,7 +140,7 @@ func tallyOf(seed uint64, outcome *runner.Outcome, faults int) Tally {
 	}
 	for _, v := range outcome.Verdicts {
 		p := propertyOf(seed, v)
-		if tl := outcome.Timeline; p.Holds > 0 && tl != nil && !tl.Challenged(v.Property) {
+		if tl := outcome.Timeline; p.Holds > 0 && tl != nil && !checker.Challenged(tl, v.Property) {
 			p.Unchallenged = 1
 		}
 		t.Properties = append(t.Properties, p)
@@ -190,7 +191,7 @@ func propertyOf(seed uint64, v checker.Verdict) tally.Property {
 	p := tally.Property{
 		Property: v.Property, Limit: v.Limit, Exempted: v.Exempted, Answers: v.Answers, Excused: v.Excused,
 	}
-	if slices.Index(v.By, checker.ByPorcupine) == 0 {
+	if slices.Index(v.By, findings.ByPorcupine) == 0 {
 		p.Porcupine = 1
 	}
 	if v.GaveUp {

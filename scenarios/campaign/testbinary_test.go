@@ -8,6 +8,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
@@ -36,7 +37,7 @@ func TestTestBinary(t *testing.T) {
 		options := []cmp.Option{
 			cmpopts.EquateEmpty(),
 			cmpopts.IgnoreUnexported(sim.Trace{}, checker.Options{}), cmp.AllowUnexported(runner.Outcome{}),
-			cmp.Transformer("timeline", func(tl *checker.Timeline) history.History { return *tl.History }),
+			cmp.Transformer("timeline", func(tl *timeline.Timeline) history.History { return *tl.History }),
 		}
 		if difference := cmp.Diff(here, run(), options...); difference != "" {
 			t.Errorf("%s: the test binary differs:\n%.2000s", what, difference)

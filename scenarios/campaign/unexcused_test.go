@@ -8,6 +8,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/checker/property/answers"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -112,7 +113,7 @@ until: 16s
 		t.Fatal(err)
 	}
 	_, violated := outcome.Find(runner.Wanted{Property: checker.Linearizability})
-	written, err := checker.WritePage(io.Discard, outcome.Timeline, outcome.Judging, checker.Violation{Key: s.Lock})
+	written, err := answers.WritePage(io.Discard, outcome.Timeline, outcome.Judging, checker.Violation{Key: s.Lock})
 	if !violated || written || err != nil {
 		t.Errorf("violated %v, page written %v, error %v", violated, written, err)
 	}

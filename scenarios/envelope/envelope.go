@@ -240,7 +240,7 @@ func (e *Envelope) Grid(ctx context.Context, x, y Axis) ([]Cell, error) {
 	if err := e.check(); err != nil {
 		return nil, err
 	}
-	if members := e.Property.Members(); len(members) > 1 {
+	if members := checker.Members(e.Property); len(members) > 1 {
 		return nil, fmt.Errorf("a phase diagram shows one property: choose one of %v", members)
 	}
 	var cells []Cell
@@ -308,7 +308,7 @@ func (e *Envelope) check() error {
 	switch {
 	case err != nil:
 		return err
-	case !measure.IsResult(e.Property) && !e.Property.Known():
+	case !measure.IsResult(e.Property) && !checker.IsProperty(e.Property):
 		return fmt.Errorf("no property is named %q: want one of %v", e.Property,
 			append(checker.Properties(), measure.StaleWrite, measure.Stuck, measure.TokenRefused))
 	}
@@ -348,7 +348,7 @@ func (e *Envelope) try(ctx context.Context, s *scenarios.Scenario, progress func
 // the property, or if no fault of the scenario was ever injected.
 func (e *Envelope) count(row *campaign.Row) (violated, tested int) {
 	for _, p := range row.Properties {
-		if e.Property.Covers(p.Property) && !p.Untested() {
+		if checker.Covers(e.Property, p.Property) && !p.Untested() {
 			violated, tested = max(violated, p.Violated), max(tested, p.Violated+p.Holds+p.Unknown-p.GaveUp)
 		}
 	}

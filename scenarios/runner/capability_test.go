@@ -316,7 +316,7 @@ func (c *capability) prove(t *testing.T) (first uint64) {
 // holds expects that no property is violated but those whose judgement is the capability.
 func (c *capability) holds(t *testing.T, o *Outcome, seed uint64) {
 	for _, v := range o.Verdicts {
-		judged := slices.ContainsFunc(c.judged, func(p checker.Property) bool { return p.Covers(v.Property) })
+		judged := slices.ContainsFunc(c.judged, func(p checker.Property) bool { return checker.Covers(p, v.Property) })
 		if !judged && !v.Skipped && v.Result == checker.Violated {
 			t.Errorf("%s: without it %s of %s is violated in seed %d of %s", c.name, v.Property, c.implementation, seed,
 				c.scenario)

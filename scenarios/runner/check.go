@@ -8,8 +8,10 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/facts/subject"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/checker/property/exclusion"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/warning"
 )
@@ -47,7 +49,7 @@ func (c *testCase) checkProperties(rec *recording) *Outcome {
 	} else if c.rules.tableResults {
 		o.Judging.Properties = furtherProperties(o.Judging.Properties)
 	}
-	o.Verdicts = c.withinWindow(o.Timeline.Check(o.Judging))
+	o.Verdicts = c.withinWindow(checker.CheckTimeline(o.Timeline, o.Judging))
 	if i := slices.IndexFunc(o.Verdicts, func(v checker.Verdict) bool { return v.Disagreement }); i >= 0 {
 		o.Err = errors.New(o.Verdicts[i].Why)
 	}
@@ -78,7 +80,7 @@ func (c *testCase) checkProperties(rec *recording) *Outcome {
 func (rec *recording) mayRestOnIgnoredSignal() bool {
 	return rec.ignoredSignal != nil && slices.ContainsFunc(rec.outcome.Verdicts, func(verdict checker.Verdict) bool {
 		return slices.ContainsFunc(verdict.Violations, func(v checker.Violation) bool {
-			return (v.Kind == checker.KindOverlap || v.Kind == checker.KindReleasedEarly) && v.To > *rec.ignoredSignal
+			return (v.Kind == findings.KindOverlap || v.Kind == findings.KindReleasedEarly) && v.To > *rec.ignoredSignal
 		})
 	})
 }
@@ -105,7 +107,7 @@ func (c *testCase) warn(rec *recording) {
 func (rec *recording) warnOfAvoidableOverlaps() {
 	for _, v := range rec.outcome.Verdicts {
 		for _, x := range v.ExcusedOverlaps {
-			name := scenarios.Warning(x.Limitation.Warning())
+			name := scenarios.Warning(exclusion.WarningOf(x.Limitation))
 			if _, raised := rec.outcome.Incidents[name]; name != "" && !raised {
 				words := subject.Of(&rec.history.Header).Words.Limitations
 				rec.raise(name, x.Overlap, x.Overlap.Text+": "+cmp.Or(words[x.Limitation.Name], x.Limitation.Text))
@@ -154,6 +156,6 @@ func (rec *recording) endWith(e history.Event) *Outcome {
 	o.Err, o.Mechanisms = nil, nil
 	o.dropLeaks()
 	o.Timeline = checker.NewTimeline(h)
-	o.Verdicts = o.Timeline.Check(o.Judging)
+	o.Verdicts = checker.CheckTimeline(o.Timeline, o.Judging)
 	return o
 }

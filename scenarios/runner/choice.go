@@ -41,7 +41,9 @@ type Wanted struct {
 }
 
 // Covers reports whether a violation of the property may be the one.
-func (w Wanted) Covers(p checker.Property) bool { return w.Property == "" || w.Property.Covers(p) }
+func (w Wanted) Covers(p checker.Property) bool {
+	return w.Property == "" || checker.Covers(w.Property, p)
+}
 
 func (w Wanted) fits(p checker.Property, v checker.Violation) bool {
 	return w.Covers(p) && (w.Kind == "" || v.Kind == w.Kind) && max(v.To-v.From, 0) >= w.Lasting

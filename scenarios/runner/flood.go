@@ -100,7 +100,7 @@ func (r *run) usedEvents() int64 {
 
 // endOfFirstViolations is when a history has shown the first violation of each final property that it violates.
 func endOfFirstViolations(h *history.History) (end time.Duration, violated bool) {
-	for _, v := range onlyFinalViolations(checker.NewTimeline(h).Check(checker.RecordedOptions(h))) {
+	for _, v := range onlyFinalViolations(checker.CheckTimeline(checker.NewTimeline(h), checker.RecordedOptions(h))) {
 		if len(v.Violations) == 0 {
 			continue
 		}

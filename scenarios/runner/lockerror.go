@@ -10,7 +10,9 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/facts/impact"
 	"github.com/picklock-dev/picklock/checker/facts/tolerance"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/property/liveness"
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
@@ -102,7 +104,7 @@ func (rec *recording) reportLockErrors(isGuest bool) {
 			rec.raise(scenarios.UndeclaredError, incident, incident.Text)
 		}
 	}
-	if refusals := rec.outcome.Timeline.UndeclaredRefusals(); len(refusals) > 0 && !warned {
+	if refusals := liveness.UndeclaredRefusals(rec.outcome.Timeline); len(refusals) > 0 && !warned {
 		incident := refusals[0]
 		incident.Text += fmt.Sprintf("; if %.200q means that the lock is taken, %s",
 			events[slices.Max(incident.Events)-1].Error, howToRefuse(isGuest))
@@ -119,7 +121,7 @@ func howToRefuse(isGuest bool) string {
 
 func undeclaredError(invoke, result *history.Event) checker.Violation {
 	return checker.Violation{
-		Kind: checker.KindNeedlessError, Key: invoke.Key, From: invoke.Time, To: result.Time,
+		Kind: findings.KindNeedlessError, Key: invoke.Key, From: invoke.Time, To: result.Time,
 		Events: []int64{invoke.Index, result.Index}, Processes: []int{invoke.Process}, Nodes: []string{invoke.Node},
 		Text: fmt.Sprintf("an acquire of %s failed after %v with %.200q, which is no declared refusal; its caller had not "+
 			"given up", invoke.Node, (result.Time - invoke.Time).Round(time.Millisecond), result.Error),

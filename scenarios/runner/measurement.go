@@ -6,6 +6,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/anomaly/verdict"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 )
 
@@ -42,7 +43,7 @@ func (o *Outcome) attachPatterns(overlap checker.Violation) {
 	var attached, others []mechanism.Finding
 	for _, f := range o.Mechanisms {
 		v := f.Violation
-		if f.Property != checker.MutualExclusion || v.Kind != checker.KindOverlap || v.From != overlap.From ||
+		if f.Property != checker.MutualExclusion || v.Kind != findings.KindOverlap || v.From != overlap.From ||
 			slices.ContainsFunc(v.Processes, isOther) {
 			others = append(others, f)
 			continue

@@ -185,7 +185,7 @@ func changesTree(e zookeeper.Executed) bool {
 // violates reports whether the workload violates a property, or one of a group.
 func (o *Outcome) violates(group checker.Property) bool {
 	return slices.ContainsFunc(o.Verdicts, func(v checker.Verdict) bool {
-		return group.Covers(v.Property) && slices.ContainsFunc(v.Violations, func(x checker.Violation) bool {
+		return checker.Covers(group, v.Property) && slices.ContainsFunc(v.Violations, func(x checker.Violation) bool {
 			return !o.Unrecovered || x.From < o.End
 		})
 	})

@@ -134,7 +134,7 @@ func (rec *recording) keepOnlyNewFailure() {
 
 func workloadViolates(h *history.History) bool {
 	tl := checker.NewTimeline(h)
-	return tl.Err == nil && checker.Overall(tl.Check(checker.RecordedOptions(h))) == checker.Violated
+	return tl.Err == nil && checker.Overall(checker.CheckTimeline(tl, checker.RecordedOptions(h))) == checker.Violated
 }
 
 // exposure says which client machines a fault can have affected.

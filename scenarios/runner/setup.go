@@ -9,6 +9,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
@@ -66,7 +67,7 @@ type Setup struct {
 
 // Outcome is the result of a run.
 type Outcome struct {
-	Timeline   *checker.Timeline
+	Timeline   *timeline.Timeline
 	Judging    checker.Options // with which the verdicts came about
 	Verdicts   []checker.Verdict
 	Mechanisms []mechanism.Finding

@@ -73,7 +73,7 @@ func (c *testCase) withinWindow(verdicts []checker.Verdict) []checker.Verdict {
 		return verdicts
 	}
 	for i, v := range verdicts {
-		undecided := v.Result == checker.Unknown && !v.GaveUp && checker.Liveness.Covers(v.Property)
+		undecided := v.Result == checker.Unknown && !v.GaveUp && checker.Covers(checker.Liveness, v.Property)
 		if undecided || v.Property == checker.Starvation || v.Property == checker.Recovery {
 			verdicts[i] = checker.Verdict{
 				Property: v.Property, Result: checker.Unknown, Skipped: true, Why: "the run was stopped under load",

@@ -14,6 +14,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/anomaly/verdict"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/faults"
@@ -166,9 +167,9 @@ var replayLines = []replayLine{
 		}
 		return string(r.Property)
 	}},
-	{"kind", checker.KindOverlap, true, func(r *Replay, value string) error {
+	{"kind", findings.KindOverlap, true, func(r *Replay, value string) error {
 		if r.Kind = value; !scenarios.IsName(value) {
-			return fmt.Errorf("want a kind of violation, such as %s", checker.KindOverlap)
+			return fmt.Errorf("want a kind of violation, such as %s", findings.KindOverlap)
 		}
 		return nil
 	}, func(r *Replay) string { return r.Kind }},
@@ -190,7 +191,7 @@ func (r *Replay) judged(value string) error {
 }
 
 func isProperty(p checker.Property) bool {
-	return p.Known() || measure.IsResult(p) || upgrade.RetiredProperty(string(p))
+	return checker.IsProperty(p) || measure.IsResult(p) || upgrade.RetiredProperty(string(p))
 }
 
 // planIndent stands before each fault and each decision.

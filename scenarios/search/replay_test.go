@@ -13,6 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/faults"
 	_ "github.com/picklock-dev/picklock/internal/dev/seeded"
@@ -359,8 +360,8 @@ func TestReplayLoadErrors(t *testing.T) {
 
 // TestChoose checks what is picked when several things are wrong.
 func TestChoose(t *testing.T) {
-	overlap := checker.Violation{Kind: checker.KindOverlap}
-	stale := checker.Violation{Kind: checker.KindStaleWrite}
+	overlap := checker.Violation{Kind: findings.KindOverlap}
+	stale := checker.Violation{Kind: findings.KindStaleWrite}
 	outcome := &runner.Outcome{
 		Verdicts: []checker.Verdict{
 			{Property: checker.MutualExclusion, Result: checker.Violated, Violations: []checker.Violation{overlap}},

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/faults"
@@ -151,7 +151,7 @@ func (r *shrinking) begin(first *candidate) error {
 	if r.defect, r.Defect = r.Defect, ""; r.defect != "" && outcome.Timeline.Header.Opaque {
 		r.Mechanism = "" // the name says more
 	}
-	if r.Lasting = 0; r.Kind != checker.KindErrors { // a call may fail at once, and then one of them says it all
+	if r.Lasting = 0; r.Kind != findings.KindErrors { // a call may fail at once, and then one of them says it all
 		r.Lasting = min(choice.Violation.To-choice.Violation.From, leastLasting)
 	}
 	if outcome.Timeline.Header.Opaque {
@@ -171,7 +171,7 @@ func (r *shrinking) sameCause(outcome *runner.Outcome) bool {
 	_, shows := outcome.Find(r.Wanted)
 	named := r.Mechanism != "" || r.defect != ""
 	return shows && (named || !slices.ContainsFunc(outcome.Mechanisms, func(f mechanism.Finding) bool {
-		return f.Violation.Kind != checker.KindRemains &&
+		return f.Violation.Kind != findings.KindRemains &&
 			!slices.ContainsFunc(r.shown, func(g mechanism.Finding) bool { return f.Mechanism == g.Mechanism })
 	}))
 }

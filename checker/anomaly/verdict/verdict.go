@@ -7,7 +7,9 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/anomaly"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/checker/timeline"
 )
 
 // Properties are the five results, in the order of Of.
@@ -58,7 +60,7 @@ func ExplainedAs(p checker.Property) checker.Property {
 }
 
 // Of returns the five verdicts on a measurement. Of several overlaps it has the one of Porcupine.Overlap.
-func Of(tl *checker.Timeline) []checker.Verdict {
+func Of(tl *timeline.Timeline) []checker.Verdict {
 	found := OfMeasurement(tl.History)
 	report := found.Report
 	on := func(kind anomaly.Kind, holds, untested string) checker.Verdict {
@@ -76,7 +78,7 @@ func Of(tl *checker.Timeline) []checker.Verdict {
 	const oneWriter = "fewer than two holds wrote to the resource"
 	exclusion := on(anomaly.Overlap, "no two clients relied on the lock at once",
 		"no two clients held the lock or competed for it, so the property was not exercised")
-	exclusion.By, exclusion.Longest = []string{checker.ByPorcupine}, report.LongestOverlap
+	exclusion.By, exclusion.Longest = []string{findings.ByPorcupine}, report.LongestOverlap
 	return []checker.Verdict{
 		exclusion,
 		linearizability(tl, found.Linearizability, exclusion),
@@ -87,7 +89,7 @@ func Of(tl *checker.Timeline) []checker.Verdict {
 	}
 }
 
-func linearizability(tl *checker.Timeline, found anomaly.Linearizability, exclusion checker.Verdict) checker.Verdict {
+func linearizability(tl *timeline.Timeline, found anomaly.Linearizability, exclusion checker.Verdict) checker.Verdict {
 	v := checker.Verdict{Property: checker.Linearizability, Result: exclusion.Result, Why: exclusion.Why, By: exclusion.By}
 	if exclusion.Result != checker.Violated {
 		return v

@@ -6,6 +6,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
@@ -21,11 +22,11 @@ func (d *Data) LastAccesses(v checker.Violation) []Clause {
 	}
 	var last []Clause
 	for _, c := range slices.Backward(all) {
-		if v.Kind == checker.KindNeedlessError && !slices.Contains(v.Nodes, machineOf(c)) {
+		if v.Kind == findings.KindNeedlessError && !slices.Contains(v.Nodes, machineOf(c)) {
 			continue
 		}
 		// What is read after the last write cannot have broken an invariant.
-		idle := v.Kind == checker.KindBrokenInvariant && len(last) == 0 && c.Fact == DataRead
+		idle := v.Kind == findings.KindBrokenInvariant && len(last) == 0 && c.Fact == DataRead
 		if written[c.Member] && !idle && len(last) < mostAccesses {
 			last = append(last, c)
 		}
@@ -43,8 +44,8 @@ func machineOf(access Clause) string {
 
 // accesses are those to the data for an invariant, to anything for an error, and otherwise to the lock.
 func (d *Data) accesses(v checker.Violation) (all []Clause) {
-	ofLock := v.Kind != checker.KindBrokenInvariant
-	ofData := !ofLock || v.Kind == checker.KindNeedlessError || v.Kind == checker.KindRepeated
+	ofLock := v.Kind != findings.KindBrokenInvariant
+	ofData := !ofLock || v.Kind == findings.KindNeedlessError || v.Kind == findings.KindRepeated
 	add := func(c Clause, writes bool) {
 		if writes {
 			c.Fact = DataWrite

@@ -17,7 +17,9 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 )
 
 const none = ledger.None
@@ -32,12 +34,12 @@ type Data struct {
 }
 
 // Join ties the evidence about a lock to its history.
-func Join(tl *checker.Timeline, lock string, log *evidence.Log) *Data {
+func Join(tl *timeline.Timeline, lock string, log *evidence.Log) *Data {
 	own := explainerOf(&tl.Header)
 	l := ledger.Join(tl.History, tl.Calls(), lock, tl.IsMutex() || own.exclusive, log)
 	return &Data{
 		Ledger: l, header: &l.History.Header, subject: own,
-		holds: ledger.Filter(tl.Claims(), func(c checker.Claim) bool { return c.Lock == lock }),
+		holds: ledger.Filter(checker.Claims(tl), func(c checker.Claim) bool { return c.Lock == lock }),
 	}
 }
 
@@ -185,52 +187,52 @@ func (a *analysis) find() []Clause {
 
 func (a *analysis) ofLock() []Clause {
 	switch a.v.Kind {
-	case checker.KindOverlap, checker.KindTwoLeaders:
+	case findings.KindOverlap, findings.KindTwoLeaders:
 		clauses := a.overlap() // it finds the grants
 		return append(a.endedContext(), clauses...)
-	case checker.KindUnrecovered:
+	case findings.KindUnrecovered:
 		return a.first(a.overlapInRecovery, a.stuck)
-	case checker.KindLostExtended, checker.KindLossUnsignalled:
+	case findings.KindLostExtended, findings.KindLossUnsignalled:
 		return a.first(a.revived, a.falselyExtended)
-	case checker.KindForeignRenewal:
+	case findings.KindForeignRenewal:
 		return a.foreignRenewal()
-	case checker.KindUngranted:
+	case findings.KindUngranted:
 		return a.ungranted()
-	case checker.KindNotRenewed:
+	case findings.KindNotRenewed:
 		return a.notRenewed()
-	case checker.KindNotExtended:
+	case findings.KindNotExtended:
 		return a.notExtended()
-	case checker.KindKeyOrder:
+	case findings.KindKeyOrder:
 		return a.deadlock()
-	case checker.KindBlocked:
+	case findings.KindBlocked:
 		return a.first(a.leftInQueue, a.leakedNode, a.asleep)
-	case checker.KindOrphan:
+	case findings.KindOrphan:
 		return a.first(a.revivedKey, a.stuck)
-	case checker.KindStuck, checker.KindPending, checker.KindPhantomEffect:
+	case findings.KindStuck, findings.KindPending, findings.KindPhantomEffect:
 		return a.stuck()
-	case checker.KindClobbered:
+	case findings.KindClobbered:
 		return a.first(a.clobbered, a.stuck)
-	case checker.KindEarlyGrant, checker.KindGrantOverlap, checker.KindIllegalAcquire:
+	case findings.KindEarlyGrant, findings.KindGrantOverlap, findings.KindIllegalAcquire:
 		return a.earlyGrant()
-	case checker.KindLateWrite:
+	case findings.KindLateWrite:
 		return a.lateWrite()
-	case checker.KindWrongCount:
+	case findings.KindWrongCount:
 		return a.wrongCount()
-	case checker.KindErrors, checker.KindFalseRefusal:
+	case findings.KindErrors, findings.KindFalseRefusal:
 		return a.errors()
-	case checker.KindIllegalRefusal:
+	case findings.KindIllegalRefusal:
 		return a.first(a.refusedForLeftover, a.errors)
-	case checker.KindIllegalQuery:
+	case findings.KindIllegalQuery:
 		return a.wrongAnswer()
-	case checker.KindHolderRefused:
+	case findings.KindHolderRefused:
 		return a.first(a.lostDuringHold, a.refusedHolder, a.errors)
-	case checker.KindIllegalDenial:
+	case findings.KindIllegalDenial:
 		return a.first(a.interference, a.refusedHolder)
-	case checker.KindFreedInside:
+	case findings.KindFreedInside:
 		return a.interference()
-	case checker.KindNeedlessError:
+	case findings.KindNeedlessError:
 		return a.needless()
-	case checker.KindTokenFell, checker.KindTokenReused:
+	case findings.KindTokenFell, findings.KindTokenReused:
 		return a.fencing()
 	}
 	return nil
@@ -256,11 +258,11 @@ func (a *analysis) first(finders ...finder) (unnamed []Clause) {
 // condition, and otherwise at its end.
 func StateTime(v checker.Violation) time.Duration {
 	switch v.Kind {
-	case checker.KindOverlap, checker.KindTwoLeaders, checker.KindReleasedEarly:
+	case findings.KindOverlap, findings.KindTwoLeaders, findings.KindReleasedEarly:
 		return v.From
-	case checker.KindStuck, checker.KindStarvation, checker.KindPending, checker.KindBlocked, checker.KindKeyOrder,
-		checker.KindOrphan, checker.KindSessionRemains, checker.KindErrors, checker.KindUnrecovered,
-		checker.KindPhantomEffect, checker.KindClobbered, checker.KindLeftBehind, checker.KindNoWork, checker.KindNoDuty:
+	case findings.KindStuck, findings.KindStarvation, findings.KindPending, findings.KindBlocked, findings.KindKeyOrder,
+		findings.KindOrphan, findings.KindSessionRemains, findings.KindErrors, findings.KindUnrecovered,
+		findings.KindPhantomEffect, findings.KindClobbered, findings.KindLeftBehind, findings.KindNoWork, findings.KindNoDuty:
 		return v.From + (v.To-v.From)/2
 	}
 	return v.To

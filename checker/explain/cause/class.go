@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/measure"
 )
 
@@ -40,13 +41,13 @@ func (c Class) UnnamedOf(violation string) Set {
 // classOf sorts violations by what a user sees.
 func classOf(p checker.Property, kind string) Class {
 	switch {
-	case kind == checker.KindTurns, kind == checker.KindLeaderChanged, kind == checker.KindDutyAfterStop,
-		kind == checker.KindNoDuty:
+	case kind == findings.KindTurns, kind == findings.KindLeaderChanged, kind == findings.KindDutyAfterStop,
+		kind == findings.KindNoDuty:
 		return LeaderClass
-	case kind == checker.KindErrors, kind == checker.KindHolderRefused, kind == checker.KindIllegalDenial,
+	case kind == findings.KindErrors, kind == findings.KindHolderRefused, kind == findings.KindIllegalDenial,
 		p == checker.Errors, p == checker.TruthfulRefusal:
 		return ErrorsClass
-	case kind == checker.KindIllegalQuery:
+	case kind == findings.KindIllegalQuery:
 		return QueryClass
 	case p == checker.OncePerPeriod, p == checker.EveryPeriod:
 		return PeriodClass
@@ -54,13 +55,13 @@ func classOf(p checker.Property, kind string) Class {
 		return DataClass
 	case p == checker.LockCode:
 		return CodeClass
-	case p == checker.Renewal, p == checker.Clobber, kind == checker.KindLostExtended:
+	case p == checker.Renewal, p == checker.Clobber, kind == findings.KindLostExtended:
 		return LeaseClass
 	case p == checker.TokenOrder, p == checker.ResourceFenced, p == measure.TokenRefused:
 		return TokenClass
 	case p == checker.Order, p == checker.Starvation:
 		return OrderClass
-	case checker.Liveness.Covers(p), p == checker.PhantomEffect, p == measure.Stuck:
+	case checker.Covers(checker.Liveness, p), p == checker.PhantomEffect, p == measure.Stuck:
 		return StuckClass
 	}
 	return OverlapClass

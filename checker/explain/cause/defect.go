@@ -7,6 +7,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/base/visible"
@@ -97,7 +98,7 @@ func Candidates(verdicts []checker.Verdict, counts func(checker.Property) bool, 
 			return 2
 		}
 		switch x.Violation.Kind {
-		case checker.KindOverlap, checker.KindTwoLeaders, checker.KindStuck, checker.KindBlocked, checker.KindKeyOrder:
+		case findings.KindOverlap, findings.KindTwoLeaders, findings.KindStuck, findings.KindBlocked, findings.KindKeyOrder:
 			return 0
 		}
 		return 1

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
@@ -117,7 +117,7 @@ func (a *analysis) relied(holder *ledger.Grant) time.Duration {
 	stated := a.LastEvent(a.at, func(e *history.Event) bool {
 		return e.Process == holder.Process && (e.Type == history.OK && e.F != history.Write || e.F == history.Renew)
 	})
-	if stated.Deadline != 0 && a.v.Kind != checker.KindTwoLeaders {
+	if stated.Deadline != 0 && a.v.Kind != findings.KindTwoLeaders {
 		return stated.Deadline
 	}
 	return max(holder.End, a.v.To)

@@ -1,7 +1,7 @@
 package cause
 
 import (
-	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/findings"
 )
 
 // byActivity puts the steps for what a client was seen to do before those for one that was merely silent.
@@ -52,7 +52,7 @@ func hungUntilTimeout(f Facts) bool {
 func endedAfterError(f Facts) bool { return f.Has(RenewerEnded) && f.Has(Replied) }
 
 // holdEndedEarly is true if the holder did stop, and the violation is that it had to.
-func holdEndedEarly(f Facts) bool { return f.Violation.Kind == checker.KindNotRenewed }
+func holdEndedEarly(f Facts) bool { return f.Violation.Kind == findings.KindNotRenewed }
 
 // mayHaveTimedOut is true of a renewer that seems to hang. A timeout that leaves the connection open is not on record.
 func mayHaveTimedOut(f Facts) bool { return f.Has(Hung) && !f.Has(RenewerEnded) }

@@ -1,6 +1,6 @@
 package cause
 
-import "github.com/picklock-dev/picklock/checker"
+import "github.com/picklock-dev/picklock/checker/findings"
 
 // generalRepairs are for names without a cause. They give advice only where the violation itself tells it.
 var generalRepairs = []struct {
@@ -11,7 +11,7 @@ var generalRepairs = []struct {
 		Why: "No bug pattern has this name.",
 	}},
 	{AnyOf(
-		OverlapClass.Unnamed(), LeaderClass.UnnamedOf(checker.KindTurns), LeaderClass.UnnamedOf(checker.KindLeaderChanged),
+		OverlapClass.Unnamed(), LeaderClass.UnnamedOf(findings.KindTurns), LeaderClass.UnnamedOf(findings.KindLeaderChanged),
 	), &Repair{
 		Why: "No other name fits the run. Mutual exclusion needs one name for all callers, one atomic request that takes " +
 			"it, and callers that go on only while they hold it.",

@@ -4,16 +4,16 @@ import (
 	"slices"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
 	"github.com/picklock-dev/picklock/checker/facts/impact"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
 // ofIdleLoops finds the last events of the loops that have ended, or that no longer ask for the lock.
 func ofIdleLoops(f Facts) (t traits) {
-	if f.Violation.Kind != checker.KindNoDuty || f.Has(Stayed) {
+	if f.Violation.Kind != findings.KindNoDuty || f.Has(Stayed) {
 		return 0
 	}
 	for _, c := range f.Clauses {

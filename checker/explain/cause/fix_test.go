@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/facts/subject"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/scenarios"
 )
@@ -25,10 +25,10 @@ func allNames() []string {
 	for _, m := range mechanism.All() {
 		names = append(names, "overlap/pattern/"+m.Name)
 	}
-	for _, kind := range []string{checker.KindNoDuty, checker.KindTurns, checker.KindLeaderChanged} {
+	for _, kind := range []string{findings.KindNoDuty, findings.KindTurns, findings.KindLeaderChanged} {
 		names = append(names, "leader/unknown/"+kind)
 	}
-	return append(names, "stuck/unknown/"+checker.KindUnrecovered)
+	return append(names, "stuck/unknown/"+findings.KindUnrecovered)
 }
 
 func TestEveryNameHasAFix(t *testing.T) {

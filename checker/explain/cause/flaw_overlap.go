@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
@@ -19,7 +19,7 @@ type overlap struct {
 }
 
 func (r *run) ofOverlap() *diagnosis {
-	if r.Violation.Kind != checker.KindOverlap || len(r.explained.Grants) < 2 {
+	if r.Violation.Kind != findings.KindOverlap || len(r.explained.Grants) < 2 {
 		return nil
 	}
 	o := overlap{r, r.Breach(r.explained.Grants, r.at)}

@@ -4,14 +4,14 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
+	"github.com/picklock-dev/picklock/checker/findings"
 )
 
 func (r *run) ofStuck() *diagnosis {
 	switch r.Violation.Kind {
-	case checker.KindStuck, checker.KindPending, checker.KindErrors, checker.KindUnrecovered:
+	case findings.KindStuck, findings.KindPending, findings.KindErrors, findings.KindUnrecovered:
 		return firstOf(r.leftByCall, r.lostWakeUp, r.unservedSession, r.missingReplica, r.deadConnection, r.wedgedByRelease)
 	}
 	return nil

@@ -3,14 +3,14 @@ package cause
 import (
 	"slices"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
 // ofTokens compares the fencing tokens of the two grants that a stale or refused write cites.
 func (r *run) ofTokens() *diagnosis {
-	kinds := []string{checker.KindStaleWrite, checker.KindTokenFell, checker.KindTokenReused}
+	kinds := []string{findings.KindStaleWrite, findings.KindTokenFell, findings.KindTokenReused}
 	if !slices.Contains(kinds, r.Violation.Kind) {
 		return nil
 	}

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
 	"github.com/picklock-dev/picklock/checker/facts/keys"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
@@ -24,35 +24,35 @@ func (a *analysis) ofFunction() []Clause {
 
 func (a *analysis) functionFacts() []Clause {
 	switch a.v.Kind {
-	case checker.KindOverlap:
+	case findings.KindOverlap:
 		return a.workOverlap()
-	case checker.KindUngranted:
+	case findings.KindUngranted:
 		return a.unlocked(a.workOf(a.v.Processes[0]))
-	case checker.KindForeignRelease, checker.KindForeignRenewal:
+	case findings.KindForeignRelease, findings.KindForeignRenewal:
 		return a.foreignWrite()
-	case checker.KindReleasedEarly:
+	case findings.KindReleasedEarly:
 		return a.releasedEarly()
-	case checker.KindKeyOrder:
+	case findings.KindKeyOrder:
 		return a.deadlock()
-	case checker.KindBrokenInvariant:
+	case findings.KindBrokenInvariant:
 		return a.brokenInvariant()
-	case checker.KindRepeated:
+	case findings.KindRepeated:
 		return a.repeated()
-	case checker.KindSkippedPeriod:
+	case findings.KindSkippedPeriod:
 		return a.skippedPeriod()
-	case checker.KindLeftBehind:
+	case findings.KindLeftBehind:
 		return a.leftBehind()
-	case checker.KindNoWork, checker.KindNoDuty:
+	case findings.KindNoWork, findings.KindNoDuty:
 		return a.first(a.obstacle, a.idleMachines, a.lateDuty, a.takenForNobody)
-	case checker.KindPending:
+	case findings.KindPending:
 		return a.endlessCall()
-	case checker.KindStoppedWork:
+	case findings.KindStoppedWork:
 		return a.stoppedWork()
-	case checker.KindNeedlessError:
+	case findings.KindNeedlessError:
 		return a.failedCall()
-	case checker.KindTurns, checker.KindLeaderChanged:
+	case findings.KindTurns, findings.KindLeaderChanged:
 		return a.leaderChanged()
-	case checker.KindDutyAfterStop:
+	case findings.KindDutyAfterStop:
 		return a.dutyAfterStop()
 	}
 	return nil

@@ -6,12 +6,13 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
 // stuck explains a wait for a lock that nobody holds, or for a permit that nobody has.
 func (a *analysis) stuck() []Clause {
-	if a.v.Kind != checker.KindStuck && a.v.Kind != checker.KindPending {
+	if a.v.Kind != findings.KindStuck && a.v.Kind != findings.KindPending {
 		a.v.Processes = a.waiters() // the violation names who left something behind
 	}
 	if hung := a.hungRelease(); hung != nil {
@@ -73,7 +74,7 @@ const repetitions = 3
 // endlessRelease finds a pending release that gets replies and goes on sending.
 func (a *analysis) endlessRelease() []Clause {
 	call := a.cited(func(e *history.Event) bool { return e.F == history.Release && e.Type == history.Invoke })
-	if a.v.Kind != checker.KindPending || call == nil {
+	if a.v.Kind != findings.KindPending || call == nil {
 		return nil
 	}
 	sent := ledger.Filter(a.Requests(a.Op(call)), func(e *ledger.Entry) bool {

@@ -1,9 +1,9 @@
 package repair
 
 import (
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/severity"
+	"github.com/picklock-dev/picklock/checker/findings"
 )
 
 // consequence says that one bug also shows under other names, which its repair then removes.
@@ -23,10 +23,12 @@ var consequences = []consequence{
 	},
 	{
 		from:  cause.AnyOf(cause.StuckClass, cause.LeaderNone, cause.ErrorsHandle),
-		names: cause.AnyOf(cause.StuckClass.Unnamed(), cause.LeaderClass.UnnamedOf(checker.KindNoDuty)),
+		names: cause.AnyOf(cause.StuckClass.Unnamed(), cause.LeaderClass.UnnamedOf(findings.KindNoDuty)),
 	},
 	{from: cause.AnyOf(cause.StuckClass, cause.ErrorsClass), names: cause.ErrorsClass.Unnamed()},
-	{from: cause.LeaderClass.UnnamedOf(checker.KindTurns), names: cause.LeaderClass.UnnamedOf(checker.KindLeaderChanged)},
+	{
+		from: cause.LeaderClass.UnnamedOf(findings.KindTurns), names: cause.LeaderClass.UnnamedOf(findings.KindLeaderChanged),
+	},
 	{from: cause.DataStale, names: cause.AnyOf(cause.DataClass.Unnamed(), cause.DataStaleRead)},
 	{from: cause.TokenCounted, names: cause.TokenClass.Unnamed()},
 
@@ -140,8 +142,8 @@ var consequences = []consequence{
 var (
 	unnamedBreaches = cause.AnyOf(
 		cause.OverlapClass.Unnamed(), cause.LeaseClass.Unnamed(), cause.DataClass.Unnamed(), cause.PeriodClass.Unnamed(),
-		cause.TokenClass.Unnamed(), cause.ErrorsClass.Unnamed(), cause.StuckClass.UnnamedOf(checker.KindUnrecovered),
-		cause.LeaderClass.UnnamedOf(checker.KindTurns), cause.LeaderClass.UnnamedOf(checker.KindLeaderChanged),
+		cause.TokenClass.Unnamed(), cause.ErrorsClass.Unnamed(), cause.StuckClass.UnnamedOf(findings.KindUnrecovered),
+		cause.LeaderClass.UnnamedOf(findings.KindTurns), cause.LeaderClass.UnnamedOf(findings.KindLeaderChanged),
 	)
 	blockedByKey = cause.AnyOf(cause.StuckIdleNoRequest, cause.StuckLeftSkipped, cause.StuckLeaked, cause.LeaderNoneKept)
 )

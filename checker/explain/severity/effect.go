@@ -8,6 +8,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
@@ -15,26 +16,26 @@ import (
 // kindsOf lists the kinds of violations with each effect. The facts of a run can turn Blocked into Delayed.
 var kindsOf = map[Effect][]string{
 	WrongData: {
-		checker.KindBrokenInvariant, checker.KindTokenFell, checker.KindTokenReused, checker.KindTokenChanged,
-		checker.KindTokenUnknown, checker.KindTokenAccepted,
+		findings.KindBrokenInvariant, findings.KindTokenFell, findings.KindTokenReused, findings.KindTokenChanged,
+		findings.KindTokenUnknown, findings.KindTokenAccepted,
 	},
 	Duplicate: {
-		checker.KindOverlap, checker.KindTwoLeaders, checker.KindGrantOverlap, checker.KindIllegalAcquire,
-		checker.KindRepeated, checker.KindTurns,
+		findings.KindOverlap, findings.KindTwoLeaders, findings.KindGrantOverlap, findings.KindIllegalAcquire,
+		findings.KindRepeated, findings.KindTurns,
 	},
 	Blocked: {
-		checker.KindStuck, checker.KindBlocked, checker.KindKeyOrder, checker.KindOrphan, checker.KindRemains,
-		checker.KindPending, checker.KindErrors, checker.KindSessionRemains, checker.KindPhantomEffect,
-		checker.KindLeftBehind, checker.KindNoWork, checker.KindNoDuty, checker.KindSkippedPeriod, lockcode.Deadlock,
+		findings.KindStuck, findings.KindBlocked, findings.KindKeyOrder, findings.KindOrphan, findings.KindRemains,
+		findings.KindPending, findings.KindErrors, findings.KindSessionRemains, findings.KindPhantomEffect,
+		findings.KindLeftBehind, findings.KindNoWork, findings.KindNoDuty, findings.KindSkippedPeriod, lockcode.Deadlock,
 	},
 	Crash: {lockcode.Panic, lockcode.Exit, lockcode.Assertion, lockcode.Spin},
 	WrongResult: {
-		checker.KindIllegalRefusal, checker.KindIllegalQuery, checker.KindIllegalRelease, checker.KindIllegalDenial,
-		checker.KindReleaseWithoutHold, checker.KindHolderRefused, checker.KindLossUntold, checker.KindNeedlessError,
-		checker.KindFalseRefusal, checker.KindNotExtended, checker.KindWrongCount,
+		findings.KindIllegalRefusal, findings.KindIllegalQuery, findings.KindIllegalRelease, findings.KindIllegalDenial,
+		findings.KindReleaseWithoutHold, findings.KindHolderRefused, findings.KindLossUntold, findings.KindNeedlessError,
+		findings.KindFalseRefusal, findings.KindNotExtended, findings.KindWrongCount,
 	},
-	Unstable: {checker.KindLeaderChanged, checker.KindNotRenewed},
-	Unfair:   {checker.KindStarvation, checker.KindOvertaken},
+	Unstable: {findings.KindLeaderChanged, findings.KindNotRenewed},
+	Unfair:   {findings.KindStarvation, findings.KindOvertaken},
 }
 
 // effectOf takes every kind that is not listed for a lock that failed to protect, so that a gate never waives a new
@@ -56,7 +57,7 @@ func Of(h *history.History, v checker.Violation, facts []cause.Clause, all []cau
 		return slices.ContainsFunc(facts, func(c cause.Clause) bool { return c.Fact == fact })
 	}
 	switch {
-	case v.Kind == checker.KindUnrecovered && (has(cause.Stayed) || has(cause.Unbalanced)):
+	case v.Kind == findings.KindUnrecovered && (has(cause.Stayed) || has(cause.Unbalanced)):
 		s.Effect = Blocked
 	case s.Effect == Unstable && (has(cause.NotOwner) || has(cause.Changed) || has(cause.Deleted)):
 		s.Effect = Unprotected
@@ -80,7 +81,7 @@ func Of(h *history.History, v checker.Violation, facts []cause.Clause, all []cau
 // measureOf is the longest lease that the program uses on purpose. A skipped period lasts as long as it is declared to.
 func measureOf(h *history.History, v checker.Violation) time.Duration {
 	switch {
-	case v.Kind == checker.KindSkippedPeriod:
+	case v.Kind == findings.KindSkippedPeriod:
 		return 0
 	case h.Header.Checks != nil:
 		return max(h.Header.Lease, h.Header.Checks.LongestLease)
@@ -96,10 +97,10 @@ func delayOf(h *history.History, v checker.Violation, facts []cause.Clause) (del
 	if i := slices.IndexFunc(facts, func(c cause.Clause) bool { return c.Fact == cause.WentOn }); i >= 0 {
 		return facts[i].To - facts[i].Event.Time, true
 	}
-	if v.Kind == checker.KindSkippedPeriod {
+	if v.Kind == findings.KindSkippedPeriod {
 		return h.Header.Job.Every, true
 	}
-	if v.Kind == checker.KindKeyOrder || v.Kind == lockcode.Deadlock {
+	if v.Kind == findings.KindKeyOrder || v.Kind == lockcode.Deadlock {
 		return 0, false
 	}
 	for i := range h.Events {
@@ -117,7 +118,7 @@ func delayOf(h *history.History, v checker.Violation, facts []cause.Clause) (del
 
 // endsWait is false if the violation is about one client, and another has made progress.
 func endsWait(e *history.Event, v checker.Violation) bool {
-	ofOne := v.Kind == checker.KindPending || v.Kind == checker.KindErrors || v.Kind == checker.KindBlocked
+	ofOne := v.Kind == findings.KindPending || v.Kind == findings.KindErrors || v.Kind == findings.KindBlocked
 	return !ofOne || slices.Contains(v.Processes, e.Process)
 }
 

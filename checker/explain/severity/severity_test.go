@@ -6,6 +6,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/cause"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
@@ -41,17 +42,17 @@ func TestEffects(t *testing.T) {
 		{Time: 10, F: history.WorkloadEnd},
 		{Time: 11, Process: 2, F: history.Acquire, Type: history.OK}, // a probe
 	}}
-	broken := []cause.Violated{{Violation: checker.Violation{Kind: checker.KindBrokenInvariant}}}
+	broken := []cause.Violated{{Violation: checker.Violation{Kind: findings.KindBrokenInvariant}}}
 	for _, test := range []struct {
 		kind   string
 		to     time.Duration
 		others []cause.Violated
 		want   Severity
 	}{
-		{checker.KindStuck, 8, nil, Severity{Effect: Delayed, Delay: 6}},
-		{checker.KindStuck, 10, nil, Severity{Effect: Blocked}},
-		{checker.KindPending, 8, nil, Severity{Effect: Blocked}},
-		{checker.KindOverlap, 8, broken, Severity{Effect: Duplicate, Beside: WrongData}},
+		{findings.KindStuck, 8, nil, Severity{Effect: Delayed, Delay: 6}},
+		{findings.KindStuck, 10, nil, Severity{Effect: Blocked}},
+		{findings.KindPending, 8, nil, Severity{Effect: Blocked}},
+		{findings.KindOverlap, 8, broken, Severity{Effect: Duplicate, Beside: WrongData}},
 		{"a new kind", 8, nil, Severity{Effect: Unprotected}},
 	} {
 		v := checker.Violation{Kind: test.kind, From: 2, To: test.to, Processes: []int{2}}

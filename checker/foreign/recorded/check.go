@@ -11,6 +11,8 @@ import (
 	"github.com/picklock-dev/picklock/checker/foreign/register"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/checker/property/answers"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
@@ -27,7 +29,7 @@ const (
 // Checker says what to check. Its properties may include Extra.
 type Checker struct {
 	checker.Options
-	Model  checker.Model
+	Model  answers.Model
 	Object foreign.Object
 	// Register is the model of an object that is no lock.
 	Register register.Model
@@ -44,7 +46,7 @@ func (c Checker) Check(h *history.History) []checker.Verdict {
 	options.Properties = slices.DeleteFunc(slices.Clone(c.Properties), func(p checker.Property) bool {
 		return slices.Contains(Extra, p)
 	})
-	verdicts := c.Model.Check(tl, options)
+	verdicts := checker.CheckWithModel(c.Model, tl, options)
 	if tl.Err != nil {
 		return verdicts
 	}
@@ -84,7 +86,7 @@ func (c Checker) checkRegister(h *history.History) (verdicts []checker.Verdict) 
 	return verdicts
 }
 
-func measurements(tl *checker.Timeline) (verdicts []checker.Verdict) {
+func measurements(tl *timeline.Timeline) (verdicts []checker.Verdict) {
 	run, err := measure.Of(tl)
 	if err != nil {
 		return nil

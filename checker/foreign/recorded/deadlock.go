@@ -9,27 +9,28 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // waitGraph is who holds and who waits for which lock, at one call of the history.
 type waitGraph struct {
-	*checker.Timeline
+	*timeline.Timeline
 	holders map[string][]checker.Claim // may include holds that have ended
 	held    map[int][]checker.Claim    // the same by process
-	waits   map[int]checker.Call       // each process's latest blocking acquire
+	waits   map[int]timeline.Call      // each process's latest blocking acquire
 }
 
 // checkDeadlock finds cycles of clients that wait for each other's locks for longer than bound.
-func checkDeadlock(tl *checker.Timeline, bound time.Duration) checker.Verdict {
+func checkDeadlock(tl *timeline.Timeline, bound time.Duration) checker.Verdict {
 	const listed = 20
 	v := checker.Verdict{Property: deadlock, Result: checker.Unknown}
 	if bound <= 0 || tl.Header.Permits > 1 || tl.Header.ServerOnly {
 		v.Why = "it needs a liveness bound, and clients' calls on exclusive locks"
 		return v
 	}
-	g := waitGraph{tl, map[string][]checker.Claim{}, map[int][]checker.Claim{}, map[int]checker.Call{}}
-	claims, nested := tl.Claims(), 0
+	g := waitGraph{tl, map[string][]checker.Claim{}, map[int][]checker.Claim{}, map[int]timeline.Call{}}
+	claims, nested := checker.Claims(tl), 0
 	slices.SortStableFunc(claims, func(a, b checker.Claim) int {
 		return cmp.Or(cmp.Compare(a.Start, b.Start), cmp.Compare(a.Acquire, b.Acquire))
 	})
@@ -68,12 +69,12 @@ func checkDeadlock(tl *checker.Timeline, bound time.Duration) checker.Verdict {
 // live drops the holds that ended before an event.
 func live(claims []checker.Claim, now *history.Event) []checker.Claim {
 	return slices.DeleteFunc(claims, func(c checker.Claim) bool {
-		return c.Ending != checker.EndsNot && c.End <= now.Time
+		return c.Ending != timeline.EndsNot && c.End <= now.Time
 	})
 }
 
 // cycle returns the cycle that a call closes, or the zero value. It lasts until one of its calls or holds ends.
-func (g *waitGraph) cycle(call checker.Call) checker.Violation {
+func (g *waitGraph) cycle(call timeline.Call) checker.Violation {
 	now := &g.Events[call.Begin]
 	x := checker.Violation{Kind: string(deadlock), Key: now.Key, From: now.Time, To: g.Events[len(g.Events)-1].Time}
 	var waits []string
@@ -84,7 +85,7 @@ func (g *waitGraph) cycle(call checker.Call) checker.Violation {
 			break
 		}
 		holder := g.holders[e.Key][0]
-		if x.To = min(x.To, holder.End); call.End != checker.None {
+		if x.To = min(x.To, holder.End); call.End != timeline.None {
 			x.To = min(x.To, g.Events[call.End].Time)
 		}
 		x.Events = append(x.Events, e.Index)

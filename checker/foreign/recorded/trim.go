@@ -5,6 +5,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 )
 
 // maxTrimChecks bounds how many candidate histories Trim checks.
@@ -83,7 +84,7 @@ func group(h *history.History, v checker.Violation) (pinned []int, units [][]int
 		}
 		unit, known := unitOf[call]
 		switch n := len(held[who]); {
-		case known && call != checker.None:
+		case known && call != timeline.None:
 		case e.F == history.Release && n > 0:
 			unit, held[who] = held[who][n-1], held[who][:n-1]
 		case (e.StandsAlone() || e.F == history.Extend) && latest[who] > 0:

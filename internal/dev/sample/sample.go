@@ -51,7 +51,7 @@ func Read(t testing.TB, name string) Example {
 		LivenessBound: time.Second, Overtakes: 20,
 	}
 	tl := checker.NewTimeline(&h)
-	verdicts := tl.Check(options)
+	verdicts := checker.CheckTimeline(tl, options)
 	return Example{Name: name, History: &h, Verdicts: verdicts, Findings: mechanism.Find(tl, verdicts)}
 }
 

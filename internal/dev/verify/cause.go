@@ -11,10 +11,11 @@ import (
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 )
 
 // Cause reports the clauses that the record of a run does not support.
-func Cause(tl *checker.Timeline, log *evidence.Log, clauses []cause.Clause) error {
+func Cause(tl *timeline.Timeline, log *evidence.Log, clauses []cause.Clause) error {
 	var all []error
 	for i, c := range clauses {
 		if why := newClaim(tl, log, c).refute(); why != "" {
@@ -37,8 +38,8 @@ type claim struct {
 	made       evidence.Change
 }
 
-func newClaim(tl *checker.Timeline, log *evidence.Log, clause cause.Clause) claim {
-	c := claim{Clause: clause, record: record{log.Aligned(tl.History), log}, holds: tl.Claims()}
+func newClaim(tl *timeline.Timeline, log *evidence.Log, clause cause.Clause) claim {
+	c := claim{Clause: clause, record: record{log.Aligned(tl.History), log}, holds: checker.Claims(tl)}
 	if clause.Request != nil {
 		c.request = clause.Request.Entry
 	}

@@ -8,16 +8,16 @@ import (
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 )
 
 // Fix reports where the printed text of a fix contradicts a run or its declarations. It reads the words and the record,
 // and shares nothing with the code that chose them.
-func Fix(tl *checker.Timeline, log *evidence.Log, clauses []cause.Clause, text string) error {
+func Fix(tl *timeline.Timeline, log *evidence.Log, clauses []cause.Clause, text string) error {
 	all := []error{Vocabulary(&tl.Header, log.ZooKeeper, text)}
 	for _, clause := range clauses {
 		for _, rule := range contradictions {

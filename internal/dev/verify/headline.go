@@ -10,12 +10,14 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 )
 
 // Headline reports what the name of a lock's cause says beyond its clauses, and the record does not support. True
 // clauses give a false name if they are about another process, call, server or key than the violation.
-func Headline(tl *checker.Timeline, log *evidence.Log, v checker.Violation, c cause.Cause) error {
+func Headline(tl *timeline.Timeline, log *evidence.Log, v checker.Violation, c cause.Cause) error {
 	if c.Kind == nil || tl.Header.Function() != "" {
 		return nil
 	}
@@ -103,7 +105,7 @@ func (h headline) onPrimary(c claim) bool {
 }
 
 func (h headline) citesRenewal(c claim) bool {
-	return c.Member != "" || !isRequest(c.request) || h.v.Kind != checker.KindStuck ||
+	return c.Member != "" || !isRequest(c.request) || h.v.Kind != findings.KindStuck ||
 		len(c.prolonging(h.v.From, h.v.To)) == 0 || slices.ContainsFunc(h.claims, func(x claim) bool {
 		return slices.Contains([]cause.Fact{cause.Prolonged, cause.RenewedUnheld, cause.TTLSet, cause.NoTTL}, x.Fact)
 	})

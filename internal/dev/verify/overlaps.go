@@ -7,6 +7,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/anomaly"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
@@ -19,7 +20,8 @@ func Overlaps(o *runner.Outcome) error {
 	var theirs []checker.Violation
 	// A violated verdict only counts its excused overlaps. The work of two periods of a job is no conflict.
 	untimed := o.Timeline.Header.Job != nil && o.Timeline.Header.Job.Every > 0
-	for _, v := range o.Timeline.Check(o.Judging) { // again, since a worker's verdicts lack the excused overlaps
+	for _, v := range checker.CheckTimeline(o.Timeline, o.Judging) {
+		// again, since a worker's verdicts lack the excused overlaps
 		if v.Property != checker.MutualExclusion {
 			continue
 		} else if v.Skipped || v.GaveUp {
@@ -31,7 +33,7 @@ func Overlaps(o *runner.Outcome) error {
 		}
 	}
 	theirs = slices.DeleteFunc(theirs, func(v checker.Violation) bool {
-		return v.Kind != checker.KindOverlap || o.End > 0 && v.From > o.End
+		return v.Kind != findings.KindOverlap || o.End > 0 && v.From > o.End
 	})
 	slices.SortStableFunc(theirs, func(a, b checker.Violation) int { return cmp.Compare(a.From, b.From) })
 	ours := slices.DeleteFunc(anomaly.Check(o.Timeline.History).Anomalies, func(a anomaly.Anomaly) bool {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/verify"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -30,7 +31,7 @@ func TestOverlapsOfTheLibrary(t *testing.T) {
 					continue
 				}
 				runs++
-				if _, found := o.Find(runner.Wanted{Kind: checker.KindOverlap}); found {
+				if _, found := o.Find(runner.Wanted{Kind: findings.KindOverlap}); found {
 					violated++
 				} else if slices.ContainsFunc(o.Verdicts, func(v checker.Verdict) bool { return v.Exempted > 0 }) {
 					excused++

@@ -9,6 +9,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/anomaly/verdict"
 	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
@@ -145,7 +146,7 @@ func TableResults(outcome *runner.Outcome) (names []string) {
 // WithVerdicts names both properties in a gate's counterexample of an overlap that violates both. That of a
 // measurement has them already.
 func WithVerdicts(s story.Story, h *history.History) story.Story {
-	if h.Header.Function() != "" || h.Header.HasTableResults() || s.Violation.Kind != checker.KindOverlap {
+	if h.Header.Function() != "" || h.Header.HasTableResults() || s.Violation.Kind != findings.KindOverlap {
 		return s
 	}
 	v := verdict.ByPorcupine(new(anomaly.Check(h)))

@@ -56,7 +56,7 @@ func TestFailedProbeWithoutCallsIsExplained(t *testing.T) {
 				Type: history.Fail, F: history.Probe, Command: probe, Error: "failed",
 			})
 			outcome.Timeline = checker.NewTimeline(&h)
-			outcome.Verdicts = outcome.Timeline.Check(checker.Options{})
+			outcome.Verdicts = checker.CheckTimeline(outcome.Timeline, checker.Options{})
 			choice, found := outcome.Defect(nil)
 			if !found || len(choice.Violation.Processes) > 0 {
 				t.Errorf("%s, %s: want a violation without a process, got %+v", lock, probe, choice.Violation)

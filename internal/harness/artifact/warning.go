@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -25,9 +26,9 @@ func reproduceWarning(row *campaign.Row, seed uint64, name scenarios.Warning) (F
 // propertyOf is the property that an incident would violate if it were no warning.
 func propertyOf(incident checker.Violation) checker.Property {
 	switch incident.Kind {
-	case checker.KindOverlap:
+	case findings.KindOverlap:
 		return checker.MutualExclusion
-	case checker.KindTwoLeaders, checker.KindTurns:
+	case findings.KindTwoLeaders, findings.KindTurns:
 		return checker.OneLeader
 	}
 	return checker.Errors

@@ -35,7 +35,7 @@ var declared = []checker.Property{checker.Renewal, checker.Reentrancy, checker.O
 var termsOf = subject.Table[terms]{
 	Lock: terms{
 		applies: func(p tally.Property) bool {
-			return p.Property.Needs() == "" || p.Unknown > 0 && slices.Contains(declared, p.Property)
+			return checker.Needs(p.Property) == "" || p.Unknown > 0 && slices.Contains(declared, p.Property)
 		},
 		name: func(p checker.Property) string { return string(p) }, separator: ", ",
 	},
@@ -46,7 +46,7 @@ var termsOf = subject.Table[terms]{
 func applicationTerms(h *history.Header) terms {
 	return terms{
 		applies: func(p tally.Property) bool { return p.Holds+p.Unknown > 0 },
-		name:    func(p checker.Property) string { return p.AboutFor(h) }, separator: "; ",
+		name:    func(p checker.Property) string { return checker.AboutFor(p, h) }, separator: "; ",
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/reports/ci"
@@ -97,7 +98,7 @@ func runLongHold(locks *runner.Locks, lock campaign.Description) decide.LongHold
 	}
 	// An acquire may take the key with a short TTL and then extend it.
 	duringHold := outcome.Exchanges
-	if claims := outcome.Timeline.Claims(); len(claims) > 0 {
+	if claims := checker.Claims(outcome.Timeline); len(claims) > 0 {
 		duringHold = slices.DeleteFunc(duringHold, func(x runner.Exchange) bool { return x.At < claims[0].Start })
 	}
 	if renewal, found := runner.Renewal(duringHold); found {

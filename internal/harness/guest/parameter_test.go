@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -74,7 +75,7 @@ func checkParameters(t *testing.T, entry impl.Entry) {
 			continue
 		}
 		var tokens []int64
-		for _, claim := range outcome.Timeline.Claims() {
+		for _, claim := range checker.Claims(outcome.Timeline) {
 			tokens = append(tokens, claim.Token)
 		}
 		if !slices.Equal(tokens, []int64{want}) {

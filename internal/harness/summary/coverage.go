@@ -78,7 +78,7 @@ func undeclared(g decide.Guarantees) []string {
 		if !slices.Contains(optional, p) || slices.Contains(g.Checked, p) || slices.Contains(g.NotExercised, p) {
 			continue
 		}
-		need := p.Needs()
+		need := checker.Needs(p)
 		if waiting[need] = append(waiting[need], string(p)); !slices.Contains(needs, need) {
 			needs = append(needs, need)
 		}

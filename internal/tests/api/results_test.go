@@ -9,7 +9,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/picklock-dev/picklock"
-	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -65,7 +65,7 @@ func TestResultInALockKeyIsNoLeak(t *testing.T) {
 		}
 		leaks := false
 		for _, v := range outcome.Verdicts {
-			leaks = leaks || len(v.Violations) > 0 && v.Violations[0].Kind == checker.KindLeftBehind
+			leaks = leaks || len(v.Violations) > 0 && v.Violations[0].Kind == findings.KindLeftBehind
 		}
 		if calls := outcome.Calls; leaks != c.leaks || calls.ResultInLock != c.result || calls.TTL.Sent != time.Second {
 			t.Errorf("%s: a leak is %v, with %+v", name, leaks, calls)

@@ -7,7 +7,9 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/anomaly"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/internal/dev/realhistory"
 )
 
@@ -26,7 +28,7 @@ func (a anomalies) String() string {
 // finding is the result of checking one history.
 type finding struct {
 	anomalies
-	timeline          *checker.Timeline
+	timeline          *timeline.Timeline
 	exclusion, tokens checker.Verdict
 }
 
@@ -38,10 +40,10 @@ func check(t *testing.T, events []history.Event) finding {
 	verdict := func(p checker.Property) checker.Verdict {
 		guarantees := checker.Guarantees{Fenced: true, Reentrant: true}
 		options := checker.Options{Properties: []checker.Property{p}, Guarantees: guarantees}
-		return f.timeline.Check(options)[0]
+		return checker.CheckTimeline(f.timeline, options)[0]
 	}
 	f.exclusion, f.tokens = verdict(checker.MutualExclusion), verdict(checker.TokenOrder)
-	if f.exclusion.GaveUp || !slices.Contains(f.exclusion.By, checker.ByPorcupine) {
+	if f.exclusion.GaveUp || !slices.Contains(f.exclusion.By, findings.ByPorcupine) {
 		t.Fatalf("Porcupine and the checker have no common verdict: %v", f.exclusion)
 	}
 	shared := realhistory.Check(events, 0)

@@ -88,7 +88,7 @@ func (tr trial) attempt(t *testing.T, lease time.Duration) outcome {
 		switch admitted := l.limits[tr.hazard]; {
 		case f.anomalies&^admitted != 0:
 			t.Errorf("%s: %v, which is no stated limit", l.label, f.anomalies&^admitted)
-		case f.exclusion.Result == checker.Unknown || !w.contendedAt(injected, f.timeline.Claims()):
+		case f.exclusion.Result == checker.Unknown || !w.contendedAt(injected, checker.Claims(f.timeline)):
 			t.Logf("%s was not contended when the fault began", l.label)
 			exercised = false
 		case l == tr.control && f.anomalies != admitted:

@@ -9,7 +9,9 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/facts/impact"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/timeline"
 )
 
 // JobCall is a call of a job in the part of a run before anything was made to fail.
@@ -79,8 +81,8 @@ func withRivals(c *JobCall, earlier []*JobCall) []CallError {
 }
 
 // Incident describes the error in the form from which a counterexample is told.
-func (c CallError) Incident(tl *checker.Timeline) checker.Violation {
-	v := checker.Violation{Kind: checker.KindNeedlessError, Key: tl.Header.Lock, From: c.Return.Time, To: c.Return.Time}
+func (c CallError) Incident(tl *timeline.Timeline) checker.Violation {
+	v := checker.Violation{Kind: findings.KindNeedlessError, Key: tl.Header.Lock, From: c.Return.Time, To: c.Return.Time}
 	for _, call := range append([]*JobCall{c.JobCall}, c.Rivals...) {
 		v.Events = append(v.Events, call.Begin.Index)
 		if call.Return != nil && call.Return.Index <= c.Return.Index {

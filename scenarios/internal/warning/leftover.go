@@ -7,6 +7,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/facts/impact"
 	"github.com/picklock-dev/picklock/checker/facts/ownership"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -71,7 +72,7 @@ func (w *workload) leftover(kinds ...LeftoverKind) *checker.Violation {
 			break
 		}
 	}
-	return w.incident(checker.KindLeftover, events, leftoverSentences[l.Kind], l.Machine, visible.Line(l.What),
+	return w.incident(findings.KindLeftover, events, leftoverSentences[l.Kind], l.Machine, visible.Line(l.What),
 		millis(l.Seen))
 }
 
@@ -111,7 +112,7 @@ func (w *workload) idleRelease(cancelled bool) *checker.Violation {
 			owners = ownership.Of(w.History)
 		}
 		if kept := w.keptToExpiry(owners, hold, o); kept != nil {
-			return w.incident(checker.KindLeftover, []*history.Event{o.invoke, o.result, hold.result},
+			return w.incident(findings.KindLeftover, []*history.Event{o.invoke, o.result, hold.result},
 				"the release of %s changed nothing on the server, which it could reach, and %s stayed for another %v",
 				o.invoke.Node, visible.Line(kept.Taken().Key), millis(kept.End-o.result.Time))
 		}

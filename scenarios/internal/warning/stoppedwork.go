@@ -6,6 +6,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/facts/impact"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/scenarios"
 )
@@ -30,7 +31,7 @@ func stoppedWork(w *workload) *checker.Violation {
 			continue
 		}
 		if took := e.Time - began[e.Process].Time; took < job.Longest-job.Longest/longestMarginPart {
-			return w.incident(checker.KindStoppedWork, []*history.Event{began[e.Process], e},
+			return w.incident(findings.KindStoppedWork, []*history.Event{began[e.Process], e},
 				"%s stopped its work after %v without a fault, although the work may take %v", e.Node,
 				took.Round(time.Millisecond), job.Longest)
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/facts/impact"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
@@ -29,7 +30,7 @@ func missedTimeout(w *workload) *checker.Violation {
 		return nil
 	}
 	o := w.operations[late]
-	return w.incident(checker.KindNeedlessWait, []*history.Event{o.invoke, o.result},
+	return w.incident(findings.KindNeedlessWait, []*history.Event{o.invoke, o.result},
 		"an acquire of %s with a timeout of %v took %v, although other acquires gave up in time", o.invoke.Node,
 		millis(o.invoke.Wait), millis(o.result.Time-o.invoke.Time))
 }
@@ -39,7 +40,7 @@ func expiredGrant(w *workload) *checker.Violation {
 	for _, o := range w.operations {
 		if e := o.result; o.acquired() && e.Count == 1 && e.Hold == 0 && e.Deadline != 0 && !e.Assumed &&
 			e.Deadline <= e.Time && !w.disturbed(e) {
-			return w.incident(checker.KindNeedlessWait, []*history.Event{o.invoke, e},
+			return w.incident(findings.KindNeedlessWait, []*history.Event{o.invoke, e},
 				"%s acquired the lock after %v, but the deadline of its hold had already passed", e.Node,
 				millis(e.Time-o.invoke.Time))
 		}
@@ -68,7 +69,7 @@ func needlessRefusal(w *workload) *checker.Violation {
 	if len(machines) < 2 || len(w.impacts.Until(end)) > 0 {
 		return nil
 	}
-	return w.incident(checker.KindNeedlessWait, events, "%s tried the free lock at the same time, and none got it",
+	return w.incident(findings.KindNeedlessWait, events, "%s tried the free lock at the same time, and none got it",
 		quantity.List(machines))
 }
 

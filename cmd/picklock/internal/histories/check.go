@@ -16,6 +16,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/foreign"
 	"github.com/picklock-dev/picklock/checker/foreign/recorded"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/property/answers"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
@@ -105,14 +106,14 @@ func (c *checkCommand) read(args []string) (err error) {
 	}
 	for _, name := range c.properties {
 		p := checker.Property(strings.ToLower(strings.TrimSpace(name)))
-		if !p.Known() && !slices.Contains(recorded.Extra, p) {
+		if !checker.IsProperty(p) && !slices.Contains(recorded.Extra, p) {
 			return cli.Usage("--property: there is no property %q; docs/reference/verdicts.md lists them", name)
 		}
 		c.Properties = append(c.Properties, p)
 	}
 	if c.Object = foreign.Object(strings.ToLower(c.model)); c.model != "" && c.Object != foreign.Register &&
 		c.Object != foreign.KeyValue {
-		if c.Model, err = checker.ParseModel(c.model); err != nil {
+		if c.Model, err = answers.ParseModel(c.model); err != nil {
 			return cli.Usage("--model: %w", err)
 		}
 		c.Object, c.Guarantees = foreign.Lock, c.Model.Guarantees

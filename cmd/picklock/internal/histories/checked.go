@@ -10,6 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/anomaly/verdict"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/foreign"
 	"github.com/picklock-dev/picklock/checker/foreign/recorded"
 	"github.com/picklock-dev/picklock/checker/history"
@@ -87,7 +88,7 @@ func (c *checked) shownVerdicts() []checker.Verdict {
 	if c.overlap == nil {
 		return all
 	}
-	isOther := func(x checker.Violation) bool { return x.Kind != checker.KindIllegalAcquire }
+	isOther := func(x checker.Violation) bool { return x.Kind != findings.KindIllegalAcquire }
 	for _, ofTable := range c.overlap.Both() {
 		i := slices.IndexFunc(all, func(v checker.Verdict) bool { return v.Property == ofTable.Property })
 		switch {

@@ -14,8 +14,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
@@ -157,7 +157,7 @@ func measureHerd(setup runner.Setup) (requests, wakeUps int, mean time.Duration,
 		return 0, 0, 0, fmt.Errorf("the lock was acquired %d times, want once by each client", len(holds))
 	}
 	for i, next := range holds[1:] {
-		if next.Start < holds[i].End || holds[i].Ending != checker.EndsReleased {
+		if next.Start < holds[i].End || holds[i].Ending != timeline.EndsReleased {
 			return 0, 0, 0, fmt.Errorf("%s acquired the lock at %v before %s released it", next.Node, next.Start, holds[i].Node)
 		}
 		mean += next.Start - holds[i].End

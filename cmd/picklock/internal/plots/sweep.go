@@ -134,7 +134,7 @@ func registerGateView(cmd *cobra.Command, gateView *bool) {
 
 // knownFinding checks what a mechanism or a property is called.
 func knownFinding(name string) (string, error) {
-	if mechanism.Known(name) || checker.Property(name).Known() || measure.IsResult(checker.Property(name)) {
+	if mechanism.Known(name) || checker.IsProperty(checker.Property(name)) || measure.IsResult(checker.Property(name)) {
 		return name, nil
 	}
 	known := []string{string(checker.Liveness)}

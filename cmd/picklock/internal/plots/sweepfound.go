@@ -30,7 +30,7 @@ func (s *sweepCommand) sayFound(out io.Writer, folder string, sweep *campaign.Sw
 	words := []string{"hunt", file, "--impl", run.Implementation, "--seeds", seed + "-" + seed}
 	words = append(words, "--strategy", strategy.Uniform)
 	huntable := func(find string) bool {
-		return run.Shows(find) && (mechanism.Known(find) || checker.Property(find).Known())
+		return run.Shows(find) && (mechanism.Known(find) || checker.IsProperty(checker.Property(find)))
 	}
 	finds := strings.Split(run.Find, ",")
 	if i := slices.IndexFunc(finds, huntable); i >= 0 {

@@ -33,7 +33,7 @@ func All() (all []Term) {
 	race := "A race between the threads of one process. " + cause.ThreadRaceFix().Text
 	all = append(all, Term{[]string{"thread-race"}, race})
 	for _, p := range append(checker.Properties(), checker.Liveness) {
-		all = append(all, Term{[]string{string(p)}, "A property that picklock checks: " + p.About() + "."})
+		all = append(all, Term{[]string{string(p)}, "A property that picklock checks: " + checker.About(p) + "."})
 	}
 	for _, l := range checker.Limitations() {
 		all = append(all, Term{[]string{l.Name}, "A limitation, which excuses an overlap: " + l.Text + "."})

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/property/exclusion"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
@@ -74,10 +75,10 @@ func (r row) isAudit() bool {
 func TestAvoidableOverlapsHaveATwin(t *testing.T) {
 	for _, l := range checker.Limitations() {
 		avoided := slices.ContainsFunc(auditRows, func(r row) bool {
-			return r.limitation == l.Name && r.bug != "" && string(r.warning) == l.Warning()
+			return r.limitation == l.Name && r.bug != "" && string(r.warning) == exclusion.WarningOf(l)
 		})
-		if avoided != (l.Warning() != "") {
-			t.Errorf("%s has the warning %q; a lock that avoids it is in the corpus: %v", l.Name, l.Warning(), avoided)
+		if avoided != (exclusion.WarningOf(l) != "") {
+			t.Errorf("%s has the warning %q; a lock that avoids it is in the corpus: %v", l.Name, exclusion.WarningOf(l), avoided)
 		}
 	}
 }

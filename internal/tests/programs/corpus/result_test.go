@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/explain/accepted"
 	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/history"
@@ -100,7 +101,7 @@ func (res *result) warning(name scenarios.Warning) string {
 // exemptedBy reports whether a limitation, or for "" any, has exempted an overlap. A verdict also names a limitation
 // whose fault has led to none.
 func (res *result) exemptedBy(limitation string) bool {
-	return slices.ContainsFunc(checker.Limitations(), func(l checker.Limitation) bool {
+	return slices.ContainsFunc(checker.Limitations(), func(l findings.Limitation) bool {
 		return (limitation == "" || l.Name == limitation) && slices.ContainsFunc(res.Verdicts, func(v checker.Verdict) bool {
 			return v.Exempted > 0 && v.Limit == l.Text
 		})
@@ -132,13 +133,13 @@ func (res *result) showsPattern(ref string) bool {
 // decidedByPorcupine reports whether Porcupine has decided each property that several checkers share.
 func (res *result) decidedByPorcupine() bool {
 	return !slices.ContainsFunc(res.Verdicts, func(v checker.Verdict) bool {
-		return len(v.By) > 0 && v.By[0] != checker.ByPorcupine
+		return len(v.By) > 0 && v.By[0] != findings.ByPorcupine
 	})
 }
 
 func (res *result) violatesOnlyForPorcupine() bool {
 	return res.violated && !slices.ContainsFunc(res.Verdicts, func(v checker.Verdict) bool {
-		return v.Result == checker.Violated && !slices.Equal(v.By, []string{checker.ByPorcupine})
+		return v.Result == checker.Violated && !slices.Equal(v.By, []string{findings.ByPorcupine})
 	})
 }
 
