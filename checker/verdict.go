@@ -19,6 +19,8 @@ type (
 	Violation = findings.Violation
 	// Result is the answer to one property. Unknown is never a pass.
 	Result = findings.Result
+	// Limitation is a way in which a fault excuses an overlap.
+	Limitation = findings.Limitation
 )
 
 // The three results.
@@ -29,7 +31,7 @@ const (
 )
 
 // Limitations lists all exemptions from mutual exclusion.
-func Limitations() []findings.Limitation { return exclusion.Limitations() }
+func Limitations() []Limitation { return exclusion.Limitations() }
 
 // Merge joins results: violated beats unknown beats holds. Nothing merged is unknown.
 func Merge(results ...Result) Result {

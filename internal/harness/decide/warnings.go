@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/property/exclusion"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -55,7 +54,7 @@ var (
 // HasIncident reports whether a name is that of a warning which a counterexample can show.
 func HasIncident(name string) bool {
 	return AlwaysShown(name) || slices.Contains(shownOnRequest, scenarios.Warning(name)) ||
-		name != "" && slices.ContainsFunc(checker.Limitations(), func(l findings.Limitation) bool {
+		name != "" && slices.ContainsFunc(checker.Limitations(), func(l checker.Limitation) bool {
 			return exclusion.WarningOf(l) == name
 		})
 }

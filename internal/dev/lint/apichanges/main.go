@@ -35,7 +35,9 @@ func compare(w io.Writer, oldDir, newDir string) error {
 	if err != nil {
 		return err
 	}
-	return apidiff.ModuleChanges(before, after).TextIncompatible(w, false)
+	report := apidiff.ModuleChanges(before, after)
+	report.Changes = followAliases(report.Changes, before, after)
+	return report.TextIncompatible(w, false)
 }
 
 func load(dir string) (*apidiff.Module, error) {

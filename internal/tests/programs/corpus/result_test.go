@@ -101,7 +101,7 @@ func (res *result) warning(name scenarios.Warning) string {
 // exemptedBy reports whether a limitation, or for "" any, has exempted an overlap. A verdict also names a limitation
 // whose fault has led to none.
 func (res *result) exemptedBy(limitation string) bool {
-	return slices.ContainsFunc(checker.Limitations(), func(l findings.Limitation) bool {
+	return slices.ContainsFunc(checker.Limitations(), func(l checker.Limitation) bool {
 		return (limitation == "" || l.Name == limitation) && slices.ContainsFunc(res.Verdicts, func(v checker.Verdict) bool {
 			return v.Exempted > 0 && v.Limit == l.Text
 		})
