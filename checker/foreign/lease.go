@@ -93,7 +93,7 @@ func (in *interpretation) grantsWithoutDeadline() (grants []*call) {
 }
 
 // reportLateGrants counts the grants that came after the deadline that was derived for them, as when a client has
-// waited for a whole lease. Mutual exclusion does not see them.
+// waited for a whole lease. Mutual exclusion cannot be violated by them, only unknown.
 func (in *interpretation) reportLateGrants(grants []*call) {
 	inTime := func(c *call) bool { return c.result.Deadline == 0 || c.result.Deadline > c.result.Time }
 	late := slices.DeleteFunc(grants, inTime)

@@ -1,6 +1,7 @@
 package foreign_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -91,6 +92,34 @@ func TestSupplyLeaseJudged(t *testing.T) {
 		})[0]
 		if v.Result != want {
 			t.Errorf("with a lease of %d: %s (%s), want %s", lease, v.Result, v.Why, want)
+		}
+	}
+}
+
+// Clients 2 and 3 each wait for longer than the lease of 10, so that no claim of theirs is certain.
+func TestOverlapAfterLongWaitsIsNoPass(t *testing.T) {
+	const before = `0 invoke acquire 0, 0 ok acquire 1, 2 invoke acquire 1, 3 invoke acquire 1, 0 invoke release 2,
+		0 ok release 3, 1 invoke acquire 3, 1 ok acquire 4, 1 invoke release 5, 1 ok release 6, 2 ok acquire 20, `
+	for rest, want := range map[string]checker.Result{
+		"3 ok acquire 22, 2 invoke release 24":                  checker.Unknown,
+		"2 invoke release 21, 2 ok release 22, 3 ok acquire 22": checker.Holds,
+		"3 ok acquire 30": checker.Holds,
+	} {
+		var file strings.Builder
+		for event := range strings.SplitSeq(before+rest, ",") {
+			w := strings.Fields(event)
+			fmt.Fprintf(&file, "{:process %s, :type :%s, :f :%s, :time %s}\n", w[0], w[1], w[2], w[3])
+		}
+		r, err := foreign.Read(strings.NewReader(file.String()), foreign.Auto)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, _, err = r.Interpret(foreign.Reading{Lease: 10})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if v := checker.Check(&r.History, checker.Options{})[0]; v.Result != want {
+			t.Errorf("%s: got %v, want %s", rest, v, want)
 		}
 	}
 }

@@ -45,6 +45,9 @@ func excluded(tl *timeline.Timeline, exempted Excused) findings.Verdict {
 			}
 		}
 	}
+	if undecided, found := lateOverlap(tl); found {
+		return undecided
+	}
 	if otherwise, short := Unexercised(tl, claims); short {
 		return otherwise
 	}
