@@ -14,7 +14,8 @@ import (
 
 // Check judges a history, one verdict for each property, in the order of Properties().
 //
-// A history that is not well-formed (see History.Validate) gets no other verdict than unknown.
+// A history that is not well-formed (see History.Validate) gets no other verdict than unknown, unless it ends with an
+// abort; see LockCode.
 func Check(h *history.History, options Options) []Verdict {
 	return CheckTimeline(NewTimeline(h), options)
 }

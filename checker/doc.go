@@ -34,7 +34,7 @@
 // # Linearizability
 //
 // Porcupine decides whether the answers of a lock fit one lock object that handled the calls one at a time, and whether
-// claims conflict. This package's own checks cross-check it and decide beyond its limits; Verdict.By names both.
+// claims conflict. picklock's own checks cross-check it and decide beyond its limits; Verdict.By names both.
 // Holds also end where the history says that they did. A
 // release that repeats one of unknown outcome and is told that all is well may find the lock held or not.
 //

@@ -11,7 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/timeline"
 )
 
-// definition is all that this package knows of a property.
+// definition says how a property is checked, and for which histories.
 type definition struct {
 	name  Property
 	about string
@@ -24,7 +24,8 @@ type definition struct {
 	needs string
 	// definedFor is false for a lock of whose readers, permits or keys the property says nothing.
 	definedFor func(*timeline.Timeline) bool
-	// fromRecords says that only the lock's records tell it, which nobody can read for a user's lock.
+	// fromRecords says that only the lock's records tell it, which nobody can read for a user's lock. There it
+	// is checked only if the recovery check probes it, see probes.
 	fromRecords bool
 	// onServer says that it can be checked where only the server was recorded.
 	onServer bool

@@ -158,13 +158,6 @@ type ExcusedOverlap struct {
 	Overlap    Violation
 }
 
-// This file has the one rule by which an overlap is excused. All of this must be recorded:
-//
-//  1. The holder had a grant (granted).
-//  2. A fault, while it lasted, cost it the lease (losses).
-//  3. The holder could not have known yet (unaware).
-//  4. Once it can know, it stops (revivals, limitOf, and the conflict rule for the rest of the hold).
-
 // Limitation is an instance of the rule by which an overlap is excused: a fault has cost a holder its lease, and the
 // lock has not promised to survive that. Such an overlap is counted and is no violation.
 type Limitation struct {

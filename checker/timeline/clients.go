@@ -20,7 +20,7 @@ type Client struct {
 	Crashed int // position of its crash, none if it lived
 	open    int // its open operation, none between calls
 	Holds   []hold
-	holdBy  map[[2]int]int // by lock and number, in holds; nil while they are few
+	holdBy  map[[2]int]int // by lock and number, in Holds; nil while they are few
 	Machine *machine
 }
 
@@ -106,7 +106,7 @@ func (tl *Timeline) machineOf(node string) *machine {
 	return m
 }
 
-// Name renders a process as its machine, see name.
+// Name renders a process as its machine, see ClientName.
 func (tl *Timeline) Name(process int) string {
 	if c := tl.ClientNumber(process); c != none {
 		return tl.ClientName(c)

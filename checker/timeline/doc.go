@@ -12,5 +12,6 @@
 // crash. Mutual exclusion asks whether claims overlap in simulated time. Linearizability asks something else, whether
 // the answers fit one lock object; a lease lock that hands the lock on in time can pass the one and fail the other.
 //
-// The times that the Excuses name are cut out of a claim. Readers, permits and keys decide which claims conflict.
+// The times that the Excuses name are cut out of a claim: Lock.Holds has the whole holds, and Lock.Claims what remains.
+// Readers, permits and keys decide which claims conflict.
 package timeline

@@ -129,11 +129,6 @@ func (tl *Timeline) StoppedHolders() (machines []string) {
 	return machines
 }
 
-// This file ends the excuse no-loss-signal. A holder that cannot reach its server still has its own clock.
-//
-// Say the lease is 30 s, and c1 receives a renewal at 10 s and begins a step of its work at 12 s. A partition follows.
-// Whatever c1 does, a rival can enter a little before 40 s, if that reply was late. But c1 must have stopped by 40 s.
-
 // Overdue says that an overlap would be excused, had a holder stopped when its own clock showed its lease to be over.
 type Overdue struct {
 	// Acquire is the index of the event with which the hold, or the step of the work, began.

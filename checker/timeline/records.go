@@ -103,7 +103,7 @@ type Term struct {
 	Client int // whose it is: the one client that goes by the owner, or that set the record; none when nobody knows
 	From   int // the fact by which it began
 	Last   int // the latest fact that changed the record without ending the term
-	To     int // the fact by which it ended, forever while it stood to the end
+	To     int // the fact by which it ended, Forever while it stood to the end
 	Ending TermEnding
 	// Over is when its lease is over in simulated time, if no clock but the true one counts; 0 while it has none.
 	Over time.Duration

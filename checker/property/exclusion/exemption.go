@@ -10,6 +10,14 @@ import (
 	"github.com/picklock-dev/picklock/checker/timeline"
 )
 
+// This file has the one rule by which an overlap is excused. All of this must be recorded:
+//
+//  1. The holder had a grant (granted).
+//  2. A fault, while it lasted, cost it the lease (losses).
+//  3. The holder could not have known yet (unaware).
+//  4. Once it can know, it stops (limitOf, the revivals of package writes, and the conflict rule for the rest of the
+// hold).
+
 // WarningOf names the warning that such an overlap raises, because a better lock avoids it. It is "" if the overlap is
 // inherent or declared.
 func WarningOf(l findings.Limitation) string {

@@ -10,6 +10,11 @@ import (
 	"github.com/picklock-dev/picklock/checker/timeline"
 )
 
+// This file ends the excuse no-loss-signal. A holder that cannot reach its server still has its own clock.
+//
+// Say the lease is 30 s, and c1 receives a renewal at 10 s and begins a step of its work at 12 s. A partition follows.
+// Whatever c1 does, a rival can enter a little before 40 s, if that reply was late. But c1 must have stopped by 40 s.
+
 // limitOf is when the excuse for a lease that ran out ends. It is nil if the excuse lasts: a fenced job needs no
 // deadline, and a holder that was frozen can have checked its deadline just before.
 func limitOf(tl *timeline.Timeline, r *reliance, l lease, during []obstacle) *timeline.Overdue {
