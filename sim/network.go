@@ -222,6 +222,7 @@ func (w *World) HealLinks() {
 // conn is a connection; each end is one side of it.
 type conn struct {
 	unanswered bool // the server has not replied since the client's latest request
+	listens    bool // what a Listener said when it last wrote
 
 	id             uint64
 	host           string // the name that was dialed, if any
@@ -240,11 +241,12 @@ type end struct {
 	peer    *end
 	link    *Link // towards the peer
 	sent    uint64
-	arrival int64 // of the last message sent from here: the next one arrives later
-	closed  bool  // cut: nothing leaves from here any more
-	broken  bool  // what leaves from here gets lost: half-open
-	gone    bool  // nothing is taken here any more: closed by its side, or cut
-	opened  bool  // the peer has granted the connection
+	taken   uint64 // the number of the last segment that has arrived here
+	arrival int64  // of the last message sent from here: the next one arrives later
+	closed  bool   // cut: nothing leaves from here any more
+	broken  bool   // what leaves from here gets lost: half-open
+	gone    bool   // nothing is taken here any more: closed by its side, or cut
+	opened  bool   // the peer has granted the connection
 
 	// With a Scheduler: messages that were queued, the turn of the last one that was delivered, and those that came up
 	// before their turn.
@@ -334,6 +336,9 @@ func (w *World) identify(m *Message) {
 		m.from.sent++
 		m.Number = m.from.sent
 		c.unanswered = !m.Reply || c.unanswered && m.Unasked
+		if listener, ok := m.from.session.(Listener); ok {
+			c.listens = listener.Listens()
+		}
 	}
 	c.followHandshake(m)
 	w.tell(FateWritten, m)
@@ -632,6 +637,7 @@ func (e *end) take(m *Message) {
 		e.conn.request = append(e.conn.request[:0], m.Args...) // a copy: the message's words are used again
 	}
 	e.peer.noteReceipt(len(m.raw))
+	e.taken = m.Number
 	switch {
 	case e.session != nil:
 		e.session.Bytes(m.raw)

@@ -82,6 +82,15 @@ func (p Proxy) Retransmits(local net.Addr) bool {
 	})
 }
 
+// Awaits reports whether the program expects something on a connection: a reply, the end of a blocking command, or the
+// messages of a subscription. It expects nothing on one that lies idle in a pool.
+func (p Proxy) Awaits(local net.Addr) bool {
+	return slices.ContainsFunc(p.node.ends, func(e *end) bool {
+		return e.wire != nil && e.wire.LocalAddr() == local &&
+			(e.conn.unanswered || e.conn.listens || e.taken < e.peer.sent)
+	})
+}
+
 type timeoutKey struct{}
 
 // SetTimeout gives Node.Hangs the longest running timeout of a program that sets no deadlines on its connections.
@@ -115,7 +124,7 @@ type keepAliveKey struct{}
 // SetKeepAliveEnd gives KeepAliveEnd its result.
 func (p Proxy) SetKeepAliveEnd(latest func() time.Duration) { p.locals.Store(keepAliveKey{}, latest) }
 
-// KeepAliveEnd is the latest time at which keep-alive has ended a connection of the program, or is going to; 0 = never.
+// KeepAliveEnd is the latest time at which keep-alive has ended a wait of the program, or is going to; 0 = never.
 func (p Proxy) KeepAliveEnd() time.Duration {
 	latest, set := p.locals.Load(keepAliveKey{})
 	if !set {

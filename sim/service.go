@@ -66,6 +66,12 @@ type Session interface {
 	Closed()
 }
 
+// Listener is a Session whose client can wait for more than the reply to its latest request.
+type Listener interface {
+	// Listens reports whether the client is subscribed, or blocked in a command.
+	Listens() bool
+}
+
 // ServiceConn is the Service's hold on one connection.
 type ServiceConn struct{ end *end }
 

@@ -50,6 +50,7 @@ type client struct {
 	constructed chan struct{} // closed once lock is set
 	owed        []belief      // inner releases that failed, and were not tried again with success
 	quietHolds  int           // see noteAcquired
+	servedAt    time.Duration // when it last acquired, or ended a call that had worked
 	gaveUp      bool          // its latest acquire has failed, and was no re-entry
 	failures    failures
 	turns       turns
@@ -189,7 +190,7 @@ func (c *client) main() {
 	}
 	for round := 0; c.program.Rounds == 0 || round < c.program.Rounds; round++ {
 		began := c.run.world.Now()
-		if began >= c.run.scenario.Until || c.hasSettled() || c.steps(c.program.Steps) != nil {
+		if c.hasSettled() || !c.mayCallAt(began) || c.steps(c.program.Steps) != nil {
 			break
 		}
 		if c.run.world.Now() == began {

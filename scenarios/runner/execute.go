@@ -260,8 +260,8 @@ func (r *run) bounds() checker.Bounds {
 	return checker.BoundsOf(&r.recorder.history.Header, append(slices.Clip(r.recorder.allowances), backOff, keepAlive))
 }
 
-// keepAliveWait is for how long after the heal a client has left a half-open connection to keep-alive, beyond the
-// timeout that the grace allows for.
+// keepAliveWait is for how long after the heal a client has waited for keep-alive to end a connection, beyond
+// the timeout that the grace allows for.
 func (r *run) keepAliveWait() (longest time.Duration) {
 	for _, c := range r.clients {
 		longest = max(longest, sim.Proxy{Process: c.process}.KeepAliveEnd()-r.scenario.Heal-clientTimeout)

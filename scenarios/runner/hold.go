@@ -40,7 +40,7 @@ func (c *client) entered(e *history.Event) {
 			c.noteAcquired()
 		}
 	}
-	c.isLost = false
+	c.isLost, c.servedAt = false, c.run.world.Now()
 	c.fence = c.token()
 	e.Count, e.Token = int64(c.depth), c.fence
 	if notifier, ok := c.side().(impl.LossNotifier); ok {

@@ -129,7 +129,7 @@ func (c *client) awaitCall(step scenarios.Step, pause time.Duration) bool {
 	switch {
 	case c.nextCall != nil: // the process before has paused, and this one only needs to connect
 		c.nextCall, pause = nil, preparation
-	case c.run.world.Now()+pause >= c.run.scenario.Until:
+	case !c.mayCallAt(c.run.world.Now() + pause):
 		return false
 	case step.Exits:
 		c.do(func() { c.exitWhenIdle(&nextCall{pause}) })
@@ -149,7 +149,11 @@ func (c *client) callJob(step scenarios.Step) (worked bool) {
 	call.span, call.fails = c.thread.Work(step.For, c.stream.Duration(step.For)), step.Fails
 	c.callFunction(call, func() {}, func() {})
 	defer call.over.Store(true)
-	return call.await(c.process.Context())
+	worked = call.await(c.process.Context())
+	if worked {
+		c.servedAt = c.run.world.Now()
+	}
+	return worked
 }
 
 // Work implements declared.StandIn.

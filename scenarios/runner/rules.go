@@ -32,6 +32,7 @@ type rules struct {
 	endsWithClients bool // it lasts while clients make progress, and afterwards only writes still arrive
 	waitsUntilStuck bool // it lasts until a client that still waits can be called stuck
 	allowsResends   bool // the liveness bound begins when TCP has resent what the faults have held back
+	outlastsBound   bool // a client that is kept out goes on calling for as long as allowances have postponed the bound
 
 	// The checks.
 	probes          bool // the recovery check and the audit follow the workload
@@ -44,7 +45,7 @@ type rules struct {
 // gateRules apply to a scenario without any of the keys. They are those of a CI check.
 var gateRules = rules{
 	assumesDeadlines: true, reconnectsEagerly: true, oversleeps: true, paces: true, endsAtFlood: true, limitsSteps: true,
-	probes: true, awaitsOpenCalls: true, allowsResends: true,
+	probes: true, awaitsOpenCalls: true, allowsResends: true, outlastsBound: true,
 }
 
 // ruleRow says how a key changes the rules.
@@ -82,7 +83,7 @@ var ruleRows = []ruleRow{
 // withoutHelp takes away what a gate does for its holders, so that the run shows what would have happened.
 func (r *rules) withoutHelp() {
 	r.assumesDeadlines, r.reconnectsEagerly, r.endsAtFlood, r.recordsSessions = false, false, false, true
-	r.allowsResends = false
+	r.allowsResends, r.outlastsBound = false, false
 }
 
 func rulesOf(s *scenarios.Scenario, g impl.Guarantees) rules {

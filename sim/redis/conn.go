@@ -89,6 +89,11 @@ func (c *conn) Command(args []string) (reply any, raw []byte, later bool) {
 	return decode(raw), raw, false
 }
 
+// Listens implements sim.Listener. Invalidations of tracked keys count as a subscription.
+func (c *conn) Listens() bool {
+	return c.waiting != nil || c.subscriptions.count() > 0 || c.tracking.on
+}
+
 // decode turns a reply of this server into a value.
 func decode(raw []byte) any {
 	value, _, err := decodeReply(raw)

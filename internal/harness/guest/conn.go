@@ -160,23 +160,25 @@ func (c *conn) probeAfter(span time.Duration) {
 	}
 }
 
-// keepAliveEnd is the latest time at which keep-alive has ended a connection, or is going to. A connection that the
+// keepAliveEnd is the latest time at which keep-alive has ended a wait, or is going to. A connection that the
 // program has closed first, as at its own timeout, does not count.
 func (m *machine) keepAliveEnd() time.Duration {
 	m.guest.mutex.Lock()
 	defer m.guest.mutex.Unlock()
 	latest := m.keepAliveEnded
 	for _, c := range m.conns { // order-free: a maximum
-		if c.endsSoon() && m.process.HalfOpen(c.wire.LocalAddr()) && m.process.Context().Err() == nil {
+		if c.endsWaitSoon() && m.process.HalfOpen(c.wire.LocalAddr()) && m.process.Context().Err() == nil {
 			latest = max(latest, c.probeDue)
 		}
 	}
 	return latest
 }
 
-// endsSoon reports whether keep-alive would end the connection, if it is half-open, within a time that a run waits for.
-func (c *conn) endsSoon() bool {
-	return c.wire != nil && 0 < c.keepAlive && c.keepAlive <= maxTimeout && !c.retransmits()
+// endsWaitSoon reports whether the program waits on the connection, and keep-alive would end that, if it is half-open,
+// within a time that a run waits for.
+func (c *conn) endsWaitSoon() bool {
+	return c.wire != nil && 0 < c.keepAlive && c.keepAlive <= maxTimeout && !c.retransmits() &&
+		c.machine.process.Awaits(c.wire.LocalAddr())
 }
 
 func (c *conn) retransmits() bool {
@@ -200,7 +202,7 @@ func (c *conn) probed() {
 		c.probeAfter(rest)
 		return
 	}
-	if c.endsSoon() {
+	if c.endsWaitSoon() {
 		m.keepAliveEnded = m.process.Elapsed()
 	}
 	c.close()

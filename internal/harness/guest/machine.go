@@ -67,7 +67,7 @@ type machine struct {
 	conns  map[int64]*conn
 	broken map[int64]time.Duration // when a write to each of those connections first failed
 
-	keepAliveEnded time.Duration // when keep-alive last ended a connection
+	keepAliveEnded time.Duration // when keep-alive last ended a wait
 	calls          []*call       // by number, from 1
 	stacks         map[string][]runtime.Frame
 }

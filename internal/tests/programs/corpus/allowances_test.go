@@ -9,8 +9,8 @@ import (
 // acquiresAtHeal has c1 begin an acquire just before the heal.
 var acquiresAtHeal = clients(holds("1900ms", "10ms"), holds("0s", "10ms"))
 
-// keepsAsking has c1 meet an error, and ask again each second.
-var keepsAsking = clients("wait 1s, lock, work 10ms, unlock, repeat", holds("0s", "10ms")) + "until: 8s\n" +
+// keepsAsking has c1 meet an error, and ask again each second. Its rounds are limited, so that it gets only errors.
+var keepsAsking = clients("wait 1s, lock, work 10ms, unlock, repeat 8", holds("0s", "10ms")) + "until: 8s\n" +
 	faults("lose acquire of c1")
 
 // untimed has no timeout, so only a retransmission ends its wait. That is correct while no connection breaks.
