@@ -37,32 +37,32 @@ const (
 
 	HungCall Warning = "hung-call" // a call stays open, and may have a reason
 
-	// Errors of a job without a fault. "all" leaves them out, so that a gate that passed before them still does.
+	// Errors of a job without a fault.
 	InterleavingError Warning = "interleaving-error" // a call fails only if its steps interleave with another's
 	ErrorAfterWork    Warning = "error-after-work"   // a call fails although its work is complete
 	StoppedWork       Warning = "stopped-work"       // a job stops work that has not yet taken Longest
 
-	// UndeclaredError says that an acquire fails without a fault, with an error that Taken rejects. "all" leaves it out.
+	// UndeclaredError says that an acquire fails without a fault, with an error that Taken rejects.
 	UndeclaredError Warning = "undeclared-error"
 
-	// What a caller has to know of the lock's interface. Many correct locks have these, so "all" leaves them out.
+	// What a caller has to know of the lock's interface.
 	AssumedDeadline Warning = "assumed-deadline" // the caller has to work out for itself when its hold ends
 	LateLossSignal  Warning = "late-loss-signal" // a loss is signalled for a hold that was released with success
 	IgnoredLoss     Warning = "ignored-loss"     // a job works on after a renewal was refused
 
-	// UnknownLockKeys says that those of a job or a loop were neither declared nor proved. It is newer than "all".
+	// UnknownLockKeys says that those of a job or a loop were neither declared nor proved.
 	UnknownLockKeys Warning = "unknown-lock-keys"
 
-	// BlockedEventLoop says that a coroutine in Python has made a blocking call. It is newer than "all".
+	// BlockedEventLoop says that a coroutine in Python has made a blocking call.
 	BlockedEventLoop Warning = "blocked-event-loop"
 
-	// Excused overlaps that a better lock avoids, as is EmptyRestart. They are newer than "all".
+	// Excused overlaps that a better lock avoids, as is EmptyRestart.
 	StaleSession     Warning = "stale-session"     // a holder trusts a ZooKeeper server that has lost its leader
 	UnsignalledLoss  Warning = "unsignalled-loss"  // a holder goes on after its renewals have failed
 	UnreplicatedHold Warning = "unreplicated-hold" // a promoted replica lacks the hold
 	NoLockDelay      Warning = "no-lock-delay"     // the server ends a hold early, and a rival enters at once
 
-	// What the audit after a run finds. These and the next two groups are newer than "all".
+	// What the audit after a run finds.
 	Leftover        Warning = "leftover"         // a key without its TTL, a node or a watch remains of a call
 	EndlessRenewal  Warning = "endless-renewal"  // requests go on for a hold that has ended
 	SkippedRelease  Warning = "skipped-release"  // a release leaves its key to expire, although it can reach the server
@@ -85,11 +85,9 @@ const (
 	LeakedWatches       Warning = "leaked-watches"
 	LeakedConnections   Warning = "leaked-connections"
 	LeakedGoroutines    Warning = "leaked-goroutines"
-
-	// These accumulate too, and are newer than "all".
-	LeakedThreads Warning = "leaked-threads"
-	LeakedTasks   Warning = "leaked-tasks"
-	LeakedTimers  Warning = "leaked-timers"
+	LeakedThreads       Warning = "leaked-threads"
+	LeakedTasks         Warning = "leaked-tasks"
+	LeakedTimers        Warning = "leaked-timers"
 )
 
 // Warnings lists all warnings.
@@ -107,25 +105,22 @@ func Warnings() []Warning {
 	}
 }
 
-// onlyByName are the warnings that "all" leaves out.
-var onlyByName = []Warning{
-	AssumedDeadline, LateLossSignal, IgnoredLoss, InterleavingError, ErrorAfterWork, UnknownLockKeys,
-	StaleSession, UnsignalledLoss, UnreplicatedHold, NoLockDelay,
-	Leftover, EndlessRenewal, SkippedRelease, CancelledUnlock, MissedTimeout, ExpiredGrant, NeedlessRefusal,
-	SequenceOverflow, RemovedNode, UndeclaredError, LeakedThreads, LeakedTasks, LeakedTimers, BlockedEventLoop,
-	StoppedWork,
+// IsCommon reports whether many correct locks get the warning, because it is about the lock's interface or about a
+// safeguard that few libraries have.
+func (w Warning) IsCommon() bool {
+	return slices.Contains([]Warning{
+		AssumedDeadline, LateLossSignal, IgnoredLoss, CancelledUnlock,
+		NoLockDelay, UnreplicatedHold, SequenceOverflow, RemovedNode,
+	}, w)
 }
 
-// ParseWarnings reads names of warnings with commas between them, or "all". That leaves out the warnings that many
-// correct locks raise, and those that would fail a gate of an earlier release.
+// ParseWarnings reads names of warnings with commas between them. "all" stands for those that are not common.
 func ParseWarnings(text string) ([]Warning, error) {
 	var named []Warning
 	for _, word := range commaList(strings.ToLower(text)) {
 		switch {
 		case word == "all":
-			named = append(named, slices.DeleteFunc(Warnings(), func(w Warning) bool {
-				return slices.Contains(onlyByName, w)
-			})...)
+			named = append(named, slices.DeleteFunc(Warnings(), Warning.IsCommon)...)
 		case slices.Contains(Warnings(), Warning(word)):
 			named = append(named, Warning(word))
 		default:

@@ -43,12 +43,6 @@ var (
 		scenarios.Leftover, scenarios.SkippedRelease, scenarios.MissedTimeout, scenarios.SequenceOverflow,
 		scenarios.RemovedNode, scenarios.CancelledUnlock, scenarios.UndeclaredError,
 	}
-
-	// common are about the lock's interface, or about a safeguard that few libraries have.
-	common = []scenarios.Warning{
-		scenarios.AssumedDeadline, scenarios.LateLossSignal, scenarios.IgnoredLoss, scenarios.CancelledUnlock,
-		scenarios.NoLockDelay, scenarios.UnreplicatedHold, scenarios.SequenceOverflow, scenarios.RemovedNode,
-	}
 )
 
 // HasIncident reports whether a name is that of a warning which a counterexample can show.
@@ -101,7 +95,7 @@ func rankWarnings(all []Warning) {
 // warningOf sums a warning over the rows of one lock.
 func warningOf(rows []*campaign.Row, name scenarios.Warning) Warning {
 	w := Warning{Defect: sample{}.occurrences(rows, string(name)).defect(rows[0], string(name)), Strength: Ordinary}
-	if w.Status = Waived; slices.Contains(common, name) {
+	if w.Status = Waived; name.IsCommon() {
 		w.Strength = Common
 		return w
 	} else if AlwaysShown(w.Name) {

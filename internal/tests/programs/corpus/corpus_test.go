@@ -143,12 +143,16 @@ func (r row) otherWarnings(res *result) []scenarios.Warning {
 	})
 }
 
-// strictWarnings are those that "all" stands for, and the newer ones that no quiet design has.
+// strictWarnings are those of "all" that a quiet design must not raise.
 func strictWarnings() []scenarios.Warning {
-	all, _ := scenarios.ParseWarnings(
-		"all, interleaving-error, error-after-work, endless-renewal, missed-timeout, expired-grant, needless-refusal, " +
-			"stopped-work")
-	return all
+	tolerated := []scenarios.Warning{
+		scenarios.UnknownLockKeys, scenarios.StaleSession, scenarios.UnsignalledLoss, scenarios.Leftover,
+		scenarios.SkippedRelease, scenarios.UndeclaredError, scenarios.BlockedEventLoop,
+		scenarios.LeakedThreads, scenarios.LeakedTasks, scenarios.LeakedTimers,
+	}
+	return slices.DeleteFunc(scenarios.Warnings(), func(w scenarios.Warning) bool {
+		return w.IsCommon() || slices.Contains(tolerated, w)
+	})
 }
 
 // passes leaves leaked goroutines to checkLeaks.
