@@ -34,7 +34,8 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/search"
 )
 
-// storedDir has a directory for each release, with files that the release wrote. They are never edited.
+// storedDir has files in the directory of the release that wrote them. They are never edited. CONTRIBUTING.md says
+// which are kept.
 const storedDir = "testdata/stored"
 
 // storedKinds says how each stored file is opened. The first pattern that matches the end of its path applies.
@@ -54,10 +55,11 @@ var storedKinds = []struct {
 	{`/scenarios\.txtar`, openScenarioArchive},
 	// TestStoredFilesInCommands opens columns and cases of compare, and TestStoredJournals opens journals.
 	{`/(column|case|drawn)\.yaml|/campaign\.json|/results\.jsonl`, nil},
+	{`/\.sha256`, nil}, // see TestStoredChecksums
 	{`/job-scenario\.yaml`, openJobScenario},
 	{`\.yaml`, openScenario},
-	// The code under test, what picklock writes only for other programs, and a cache of the last failures.
-	{`\.(go|py|js|csv|xml|sarif)|/story\.txt|/(cases|package|package-lock)\.json|/last-failures/\w+\.json`, nil},
+	// The code under test, and what picklock writes only for people and other programs.
+	{`\.(go|py|js|csv)|/story\.txt|/(package|package-lock)\.json`, nil},
 }
 
 // TestStoredFilesAreReadWhole reads each file, writes it again, and looks there for all that the file has.

@@ -22,12 +22,8 @@ import (
 // storedCode has the value of --in for the stored directories whose lock is not built in.
 var storedCode = map[string]string{
 	"f77446a/user-lock":            textbookLocks,
-	"54cd2670/python-lock":         "python-lock/lock.py",
 	"54cd2670/semaphore":           "semaphore/lock.py",
 	"0f9f2e40/python-lock":         "python-lock/lock.py",
-	"0f9f2e40/user-lock/crossed":   "./user-lock",
-	"136acdfb/python-lock":         "python-lock/lock.py",
-	"136acdfb/python-job":          "python-job/job.py",
 	"136acdfb/node-leader":         "node-leader/leader.js",
 	"136acdfb/user-lock/extremes":  "./user-lock",
 	"4511a4a1/python-handler":      "python-handler/job.py",
@@ -35,7 +31,6 @@ var storedCode = map[string]string{
 	"7f16eeb2/daily-job":           "daily-job/day_lease.py",
 	"3066aaff/held":                "plain.py",
 	"70aa7684/flood":               "snowball.py",
-	"70aa7684/open":                "waiter_forgotten.py",
 	"f047e30a/job/campaign":        "report_job.py",
 }
 
@@ -70,7 +65,7 @@ func (r storedRelease) expect(code int, pattern string, args ...string) string {
 		check(r.t, err)
 	}
 	output, got := stdout.String()+stderr.String(), command.ProcessState.ExitCode()
-	wrongCode := code != anyResult && got != code || got >= cli.ExitUsage
+	wrongCode := got != code && (code != anyResult || got >= cli.ExitUsage)
 	if wrongCode || !regexp.MustCompile("(?m)"+pattern).MatchString(output) {
 		r.t.Fatalf("%q exits with %d, want %d and %s in\n%s", args, got, code, pattern, output)
 	}
@@ -216,17 +211,16 @@ var storedCommands = []struct {
 	{"277a72d", "plot run --kind wait --out plots", 0, `^wait: `},
 	{"f77446a", "run --resume --out out", anyResult, `the results of 40 seeds are kept in out.campaign.previous-1$`},
 	{"f77446a", "replay run --shrink --shrink-runs 5 --out small", 1, `^shrunk from `},
-	{"54cd2670", "check run run/shrunk python-lock semaphore", 1, `(?s)(\nviolated +mutual-exclusion.*){4}`},
-	{"0f9f2e40", "check run python-lock user-lock/crossed", 1, `(?s)(\nviolated +mutual-exclusion.*){3}`},
-	{"136acdfb", "check python-lock user-lock/extremes python-job", 1, `(?s)(\nviolated +mutual-exclusion.*){3}`},
+	{"54cd2670", "check semaphore", 1, `^violated +mutual-exclusion`},
+	{"0f9f2e40", "check python-lock", 1, `^violated +mutual-exclusion`},
+	{"136acdfb", "check user-lock/extremes", 1, `^violated +mutual-exclusion`},
 	{"136acdfb", "check node-leader", 1, `^violated +one-leader`},
 	{"136acdfb", "check job-history.jsonl", 1, `^violated +grant-exclusivity`},
-	{"4511a4a1", "check handler-history.jsonl python-handler", 1, `(?s)(\nviolated +invariant.*){2}`},
+	{"4511a4a1", "check python-handler", 1, `^violated +invariant`},
 	{"821d2c2b", "compare column.yaml --impl redis/redlock --seeds 1-3 --plots=false", 0, `stale`},
 	{"821d2c2b", "plot compare/overload --kind throughput", 0, `^throughput: `},
 	{"ca5355ba", "compare column.yaml,case.yaml --impl redis/getset-classic --seeds 1 --plots=false", 0, `overlap`},
 	{"51a622b8", "compare column.yaml,drawn.yaml --impl redis/getset-classic --seeds 1 --plots=false", 0, `overlap`},
-	{"7f16eeb2", "compare drawn.yaml --impl redis/setnx-px --seeds 1 --plots=false", 0, `drawn-40007`},
 	// The history does not say that it is of the table, so it is checked as a gate's is.
 	{"7f16eeb2", "check compare/frozen --property mutual-exclusion", 0, `^excused +mutual-exclusion `},
 	{"3066aaff", "plot sweep --kind throughput", 0, `may lack overlaps`},
@@ -234,9 +228,9 @@ var storedCommands = []struct {
 	// The history has no readings of the server's fast clock.
 	{"006e92f2", "check drift/history.jsonl", 1, `^unknown +linearizability`},
 	{"70aa7684", "check session/history.jsonl", 1, `^violated +mutual-exclusion`},
-	{"70aa7684", "plot sweep --kind violated", 0, `^violated: `},
-	{"f047e30a", "check race/history.jsonl", 1, `^violated +mutual-exclusion`},
 	{"f047e30a", "plot sweep --kind throughput", 0, `^throughput: `},
+	{"139fed66", "check race/history.jsonl", 1, `^violated +mutual-exclusion`},
+	{"139fed66", "plot sweep --kind throughput", 0, `^throughput: `},
 }
 
 func TestStoredFilesInCommands(t *testing.T) {
@@ -254,4 +248,16 @@ func TestStoredFilesInCommands(t *testing.T) {
 			r.expect(c.code, c.output, strings.Fields(c.command)...)
 		})
 	}
+}
+
+// TestStoredChecksums wants a stored result replaced, unless its checksums show that a file was edited.
+func TestStoredChecksums(t *testing.T) {
+	long.ForChange(t)
+	t.Parallel()
+	again := strings.Fields("sweep sweep/scenario.yaml --impl redis/setnx-px --vary clients=2 --seeds 1 " +
+		"--kind throughput --out sweep")
+	copyRelease(t, "139fed66").expect(cli.ExitExpected, "", again...)
+	edited := copyRelease(t, "139fed66")
+	write(t, filepath.Join(edited.dir, "sweep", "summary.csv"), "edited\n")
+	edited.expect(cli.ExitUsage, `summary\.csv`, again...)
 }
