@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/outdir"
@@ -30,7 +31,9 @@ func (r *reporter) writeText(ctx context.Context, out io.Writer, found *gate.Res
 	r.writeCounterexamples(out, found)
 	r.writeCampaign(ctx, out, found, result)
 	r.writeRanking(out, found)
-	hasError := func(row *campaign.Row) bool { return row.Failures.Seeds+row.CutShort.Seeds > 0 }
+	hasError := func(row *campaign.Row) bool {
+		return row.Failures.Seeds+row.CutShort.Seeds > 0 || row.Shows(string(checker.LockCode))
+	}
 	switch {
 	case result.Complete:
 		writeConditions(out, found)
@@ -254,11 +257,11 @@ func (r *reporter) writeRows(out io.Writer, rows []ci.Row, noun string, terse bo
 	}
 }
 
-// explained reports whether a row fails, and by nothing but defects.
+// explained reports whether a row fails, and by nothing but defects. The last line says if the campaign ended early.
 func explained(row ci.Row) bool {
 	return !row.Passed && !row.LeftOut && !slices.ContainsFunc(row.Problems, func(p ci.Problem) bool {
-		return p.Severity != ci.Note && len(p.Defects) == 0
-	})
+		return p.Severity != ci.Note && len(p.Defects) == 0 && p.Kind != string(campaign.KindInterrupted)
+	}) && slices.ContainsFunc(row.Problems, func(p ci.Problem) bool { return len(p.Defects) > 0 })
 }
 
 // gravest is the first of a list, with how many more there are.

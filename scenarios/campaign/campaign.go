@@ -297,8 +297,8 @@ type underway struct {
 	failed    int // rows that are finished and did not come out as expected
 	cutOff    int // those of them that were only interrupted
 	violated  int // rows that are finished and have a violation
-	// crashes counts the crashed seeds of each lock; -1 once another seed has ended.
-	crashes map[string]int
+	// falseStarts counts the seeds of each lock that have tested nothing; -1 once another seed has ended.
+	falseStarts map[string]int
 	// halting has the locks that begin no further block, since one has come back that halts them.
 	halting map[string]bool
 	// halted has those whose rows have ended for it.
@@ -355,7 +355,7 @@ func (c *Campaign) admitWritten() (*underway, error) {
 		return nil, err
 	}
 	r := &underway{
-		Campaign: c, crashes: map[string]int{}, halting: map[string]bool{}, halted: map[string]bool{},
+		Campaign: c, falseStarts: map[string]int{}, halting: map[string]bool{}, halted: map[string]bool{},
 		sighted: map[lockDefect]bool{}, untestable: map[string]bool{},
 	}
 	for i, row := range rows {
@@ -498,20 +498,6 @@ func (r *underway) halt(lock string) {
 	}
 }
 
-// mostCrashes is how many seeds a lock may crash before any other has ended. Each costs a process, and a lock that gets
-// through none has nothing else to show.
-const mostCrashes = 50
-
-// onlyCrashes counts a block, and reports whether its lock has reached mostCrashes.
-func (r *underway) onlyCrashes(lock string, t *Tally) bool {
-	if t.Crashes.Seeds < t.Ran {
-		r.crashes[lock] = -1
-	} else if r.crashes[lock] >= 0 {
-		r.crashes[lock] += t.Ran
-	}
-	return r.crashes[lock] >= mostCrashes
-}
-
 // absorb takes in the result of one block. It is over when all blocks are there that go before a catch: the first one
 // is known then. Another error says that the journal cannot be written.
 func (r *underway) absorb(a answer) error {
@@ -584,7 +570,7 @@ func (r *underway) countNext(row *rowRun, block *Tally) {
 	if halts {
 		row.to = row.counted // the block itself says why the row ends
 		r.halt(row.Implementation)
-	} else if ranNow && r.onlyCrashes(row.Implementation, block) { // a resumed campaign goes on
+	} else if ranNow && r.neverStarts(row.Row, block) { // a resumed campaign goes on
 		r.halt(row.Implementation)
 	}
 }
