@@ -111,7 +111,7 @@ func (e Entry) Validate(s Settings) error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Knobs)) {
 		if !slices.Contains(knobs, name) && !e.Library { // a user's constructor checks its own
-			return fmt.Errorf("%s: no knob named %q; %s", e.Name, name, known(name, knobs))
+			return fmt.Errorf("%s: no option named %q; %s", e.Name, name, known(name, knobs))
 		}
 	}
 	return nil

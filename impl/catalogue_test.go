@@ -108,7 +108,7 @@ func TestValidate(t *testing.T) {
 		{job(map[string]string{"retry": "x"}), ""},
 		{Settings{Lease: 1}, "redis/x: Settings.Name is empty; give the lock a name"},
 		{Settings{Name: "job"}, "redis/x: Settings.Lease is 0s; it must be above zero"},
-		{job(map[string]string{"z": "", "retri": "", "zz": ""}), `redis/x: no knob named "retri"; did you mean "retry"?`},
+		{job(map[string]string{"z": "", "retri": "", "zz": ""}), `redis/x: no option named "retri"; did you mean "retry"?`},
 	} {
 		err := e.Validate(test.settings)
 		if got := errorText(err); got != test.want {
@@ -138,12 +138,12 @@ func TestKnobReader(t *testing.T) {
 		t.Errorf("read %q, %v", got, r.Err())
 	}
 	for _, test := range []struct{ knob, value, want string }{
-		{"retry", "soon", `redis/x: knob retry is "soon"; it must be a duration from 1ms to 1s`},
-		{"retry", "2s", `redis/x: knob retry is "2s"; it must be a duration from 1ms to 1s`},
-		{"retry", "", `redis/x: knob retry is ""; it must be a duration from 1ms to 1s`},
-		{"drift", "1.5", `redis/x: knob drift is "1.5"; it must be a whole number from 0 to 10`},
-		{"drift", "-1", `redis/x: knob drift is "-1"; it must be a whole number from 0 to 10`},
-		{"renew", "true", `redis/x: knob renew is "true"; it must be "on" or "off"`},
+		{"retry", "soon", `redis/x: option retry is "soon"; it must be a duration from 1ms to 1s`},
+		{"retry", "2s", `redis/x: option retry is "2s"; it must be a duration from 1ms to 1s`},
+		{"retry", "", `redis/x: option retry is ""; it must be a duration from 1ms to 1s`},
+		{"drift", "1.5", `redis/x: option drift is "1.5"; it must be a whole number from 0 to 10`},
+		{"drift", "-1", `redis/x: option drift is "-1"; it must be a whole number from 0 to 10`},
+		{"renew", "true", `redis/x: option renew is "true"; it must be "on" or "off"`},
 	} {
 		r := e.ReadKnobs(Settings{Knobs: map[string]string{test.knob: test.value}})
 		r.Duration("retry", time.Millisecond, time.Second)

@@ -67,6 +67,6 @@ func (r *KnobReader) Text(name string) string {
 
 func (r *KnobReader) fail(name, text, want string) {
 	if r.err == nil {
-		r.err = fmt.Errorf("%s: knob %s is %q; it must be %s", r.entry.Name, name, text, want)
+		r.err = fmt.Errorf("%s: option %s is %q; it must be %s", r.entry.Name, name, text, want)
 	}
 }

@@ -25,7 +25,7 @@ func aclOf(s impl.Settings, knobs *impl.KnobReader) ([]zk.ACL, error) {
 		return parseACL(knobs.Text(aclKnob.Name))
 	}
 	if _, set := s.Knobs[aclKnob.Name]; set {
-		return nil, errors.New("both Settings.ACL and the knob acl are set; use one")
+		return nil, errors.New("both Settings.ACL and the option acl are set; use one")
 	}
 	if len(s.ACL) == 0 {
 		return nil, errors.New("the list in Settings.ACL is empty, which ZooKeeper rejects; leave it nil for open access")
@@ -40,12 +40,12 @@ func parseACL(text string) ([]zk.ACL, error) {
 		entry = strings.TrimSpace(entry)
 		first, last := strings.Index(entry, ":"), strings.LastIndex(entry, ":")
 		if first < 1 || first == last {
-			return nil, fmt.Errorf("knob acl has the entry %q; want scheme:id:permissions, as in %s", entry, aclKnob.Default)
+			return nil, fmt.Errorf("option acl has the entry %q; want scheme:id:permissions, as in %s", entry, aclKnob.Default)
 		}
 		acl := zk.ACL{Scheme: entry[:first], ID: entry[first+1 : last]}
 		for _, letter := range entry[last+1:] {
 			if permissions[letter] == 0 {
-				return nil, fmt.Errorf("knob acl has the permission %q in %q; want c, d, r, w or a", letter, entry)
+				return nil, fmt.Errorf("option acl has the permission %q in %q; want c, d, r, w or a", letter, entry)
 			}
 			acl.Perms |= permissions[letter]
 		}

@@ -138,7 +138,7 @@ func TestBadSettings(t *testing.T) {
 		t.Errorf("GoZooKeeper on another client: %v", err)
 	}
 	settings.Knobs = map[string]string{"interval": "0s"}
-	if _, err := NewPolling(env, settings); err == nil || !strings.Contains(err.Error(), "knob interval") {
+	if _, err := NewPolling(env, settings); err == nil || !strings.Contains(err.Error(), "option interval") {
 		t.Errorf("Polling without a pause: %v", err)
 	}
 }

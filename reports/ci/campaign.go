@@ -91,7 +91,7 @@ type Bug struct {
 func (row *Row) Found() []string {
 	var all []string
 	for _, m := range row.Mechanisms {
-		all = append(all, fmt.Sprintf("%s@%d", m.Number, m.Seed))
+		all = append(all, fmt.Sprintf("%s@%d", m.Name, m.Seed))
 	}
 	return all
 }

@@ -195,7 +195,7 @@ var sentences = map[cause.Fact]sentence{
 	cause.Deadline: {say: func(w wording) string {
 		e := w.Clause.Event
 		if e.Assumed {
-			return w.say("the lock states no deadline, so %s was assumed: set Until if it knows an earlier one", e.Deadline)
+			return w.say("the lock states no deadline, so %s was assumed; its test can report an earlier one", e.Deadline)
 		}
 		return w.say("%s's deadline was %s", w.thread(), e.Deadline)
 	}},

@@ -262,7 +262,7 @@ func TestMagnitudeErrors(t *testing.T) {
 	e := Envelope{Scenario: mustLoad(t, "dead-record"), Implementation: "redis/getset"}
 	for _, test := range []struct{ text, from, to, step, want string }{
 		{"", "1s", "2s", "", `"" cannot be varied`},
-		{"weather", "1s", "2s", "", `no knob named "weather"`},
+		{"weather", "1s", "2s", "", `no option named "weather"`},
 		{"wind c1", "1s", "2s", "", `"wind c1" cannot be varied`},
 		{"pause c1", "1s", "2s", "", `scenario dead-record has no such fault, so its trigger is unknown; write it in full`},
 		{"skew c9", "1s", "2s", "", `there is no machine "c9"`},

@@ -114,7 +114,7 @@ func TestSetupsThatCannotRun(t *testing.T) {
 		{"no lock", Setup{Scenario: plain}, "no lock named"},
 		{"no time server", Setup{Scenario: timeless, Implementation: "redis/getset"}, "scenario test has none"},
 		{"no such transport", Setup{Scenario: plain, Implementation: "redis/getset", Transport: "pigeon"}, "direct or wire"},
-		{"no such knob", Setup{Scenario: knobs, Implementation: "redis/setnx-px"}, `no knob named "renw"`},
+		{"no such knob", Setup{Scenario: knobs, Implementation: "redis/setnx-px"}, `no option named "renw"`},
 		{"no lease", Setup{Scenario: leaseless, Implementation: "redis/getset"}, "it must be above zero"},
 		{
 			"no such machine",

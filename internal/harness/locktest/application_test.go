@@ -18,7 +18,7 @@ func TestApplications(t *testing.T) {
 		"OtherHost":          `call the stand-in[^\n]*dialed cache:6379.*--- FAIL`,
 		"SharedGenerator":    passes,
 		"Housekeeping":       passes,
-		"HousekeepingBroken": `overlap/.*shrunk to [^\n]*\b[2-4] operations` + replays,
+		"HousekeepingBroken": `overlap/.*reduced to [^\n]*\b[2-4] operations` + replays,
 	}, application)
 }
 

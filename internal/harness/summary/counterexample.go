@@ -77,12 +77,12 @@ func (c *Counterexample) Format(run reports.Run, columns int) string {
 	var body, size string
 	switch {
 	case run.Story != nil && c.Shrunk != nil:
-		body, size = run.Story.Wrapped(columns), ", shrunk to "+c.Shrunk.After.String()
+		body, size = run.Story.Wrapped(columns), ", reduced to "+c.Shrunk.After.String()
 		if !c.Shrunk.Complete {
 			size += "; " + c.Shrunk.Caveat()
 		}
 	case run.Story != nil:
-		if body, size = run.Story.Wrapped(columns), ", not shrunk"; c.Err != nil {
+		if body, size = run.Story.Wrapped(columns), ", not reduced"; c.Err != nil {
 			size += ": " + artifact.Lines(c.Err.Error())
 		}
 	case c.Err != nil:

@@ -109,7 +109,9 @@ func HowToAccept(all []decide.Defect, lock campaign.Description) string {
 	}
 	if lines = append(lines, alternatives...); len(lines) == 1 {
 		return ""
-	} else if !counted {
+	}
+	lines = append(lines, "leave the other fields as they are: they keep a line from accepting a different bug")
+	if !counted {
 		lines = append(lines, "the count is that of the suite's default seeds; a run of all of them prints it")
 	}
 	return strings.Join(lines, "\n")

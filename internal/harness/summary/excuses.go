@@ -35,8 +35,8 @@ func Excused(rows []*campaign.Row) []string {
 	if n == 0 {
 		return nil
 	}
-	return []string{quantity.Plural(n, "overlap") + " excused after a fault, which fails nothing; see: picklock " +
-		"explain excused"}
+	return []string{quantity.Plural(n, "overlap") + " came after a fault that the code does not claim to survive, " +
+		"which fails nothing; see: picklock explain excused"}
 }
 
 // ExcusedOverlaps counts the overlaps that a limitation covers. Two leaders are often two holders as well, so a row

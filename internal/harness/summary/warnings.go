@@ -33,7 +33,8 @@ func (s *Summary) WarningList(strictFlag string, verbose bool) string {
 		}
 	}
 	if len(common) > 0 {
-		fmt.Fprintln(&text, visible.Line("warnings that many correct locks get too: "+strings.Join(common, ", ")))
+		names := strings.Join(common, ", ")
+		fmt.Fprintln(&text, visible.Line("warnings that many correct locks get too (-v explains them): "+names))
 	}
 	return text.String() + strictFlag + " makes a warning a failure, and prints its fix"
 }
