@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock"
+	_ "github.com/picklock-dev/picklock/internal/harness/driver" // the plain build then needs no second binary
 )
 
 // The examples use the plain build, which spares a first go test ./... a second build of the standard library.

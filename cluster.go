@@ -6,21 +6,17 @@ import (
 	"net"
 
 	"github.com/redis/go-redis/v9"
-
-	"github.com/picklock-dev/picklock/internal/base/declared"
-	"github.com/picklock-dev/picklock/scenarios/runner"
-	simredis "github.com/picklock-dev/picklock/sim/redis"
 )
 
 // Cluster connects go-redis to the Redis Cluster of a test that sets Cluster. Protocol and timeouts are those of
 // [Machine.Redis]. Like any ClusterClient it follows redirections and resends after network errors, up to MaxRedirects
 // times. Other cluster clients take [Machine.Servers] and [Machine.Dial].
 func (m *Machine) Cluster(change ...func(*redis.ClusterOptions)) *redis.ClusterClient {
-	o := runner.RedisOptions(m.env.Context, m.env.Dial, "")
+	o := linked().RedisOptions(m.env, "")
 	options := &redis.ClusterOptions{
 		Addrs: m.Servers(),
 		Dialer: func(ctx context.Context, network, address string) (net.Conn, error) {
-			return runner.RedisOptions(m.env.Context, m.env.Dial, address).Dialer(ctx, network, address)
+			return linked().RedisOptions(m.env, address).Dialer(ctx, network, address)
 		},
 		Protocol: o.Protocol, DisableIdentity: true, PoolSize: o.PoolSize, DialerRetries: o.DialerRetries,
 		PipelinePoolSize: o.PipelinePoolSize, MinRetryBackoff: o.MinRetryBackoff, MaxRetryBackoff: o.MaxRetryBackoff,
@@ -38,10 +34,6 @@ func (m *Machine) Cluster(change ...func(*redis.ClusterOptions)) *redis.ClusterC
 // checkRedis validates the fields that describe the Redis deployment.
 func (l Lock) checkRedis(subject string) error {
 	const mostServers = 15
-	_, err := simredis.ParseVersion(l.ServerVersion)
-	if l.ZooKeeper && l.ServerVersion != "" {
-		_, err = declared.CounterSticks(l.ServerVersion)
-	}
 	switch {
 	case l.ZooKeeper && l.Cluster:
 		return fmt.Errorf("the %s has ZooKeeper and Cluster, which is for Redis: leave Cluster out", subject)
@@ -51,8 +43,6 @@ func (l Lock) checkRedis(subject string) error {
 		return fmt.Errorf("the %s has Cluster and several Servers: a cluster counts as one, so leave Servers out", subject)
 	case l.Servers < 0 || l.Servers > mostServers:
 		return fmt.Errorf("the %s has %d Servers: want 1 to %d", subject, l.Servers, mostServers)
-	case err != nil:
-		return fmt.Errorf("the %s's ServerVersion: %w", subject, err)
 	}
 	return nil
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
-	"github.com/picklock-dev/picklock/internal/harness/driver"
+	"github.com/picklock-dev/picklock/internal/harness/launch"
 )
 
 // Job is a function of an application that does some work under a lock. The application keeps its own lock, key and
@@ -87,11 +87,11 @@ type Leader struct {
 // is like [Test].
 func TestJob(t *testing.T, job Job) {
 	t.Helper()
-	entry, err := job.Entry(driver.LockName(t))
+	entry, err := job.Entry(launch.LockName(t))
 	if err != nil {
 		t.Fatalf("picklock: %v", err)
 	}
-	driver.Test(t, entry, job.Servers, job.Lease)
+	launch.Test(t, entry, job.Servers, job.Lease)
 }
 
 // TestLeader runs a leader loop on several machines, with and without faults. It fails the test if nobody does the
@@ -99,11 +99,11 @@ func TestJob(t *testing.T, job Job) {
 // In all else it is like [Test].
 func TestLeader(t *testing.T, leader Leader) {
 	t.Helper()
-	entry, err := leader.Entry(driver.LockName(t))
+	entry, err := leader.Entry(launch.LockName(t))
 	if err != nil {
 		t.Fatalf("picklock: %v", err)
 	}
-	driver.Test(t, entry, leader.Servers, leader.Lease)
+	launch.Test(t, entry, leader.Servers, leader.Lease)
 }
 
 // ErrWork is what [Machine.Work] returns when the scenario has the work fail.
@@ -215,5 +215,5 @@ func (f function) entry(name string, g impl.Guarantees, checks ...error) (impl.E
 		}
 		return declared.Function(run), nil
 	}
-	return f.shared.withGate(*e, f.subject)
+	return f.shared.withGate(*e)
 }

@@ -50,7 +50,8 @@ func TestRedisDeploymentIsValidated(t *testing.T) {
 		"leave Servers out": {Cluster: true, Servers: 3},
 		"is for Redis":      {Cluster: true, ZooKeeper: true},
 	} {
-		if err := lock.check(); err == nil || !strings.Contains(err.Error(), want) {
+		lock.New = func(*Machine) (Mutex, error) { return Mutex{}, nil }
+		if _, err := lock.Entry("lock"); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}

@@ -1,14 +1,5 @@
 package picklock
 
-import (
-	"fmt"
-	"slices"
-
-	"github.com/picklock-dev/picklock/checker/explain/accepted"
-	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/scenarios"
-)
-
 // Defect is a defect or a warning that a test accepts; see [Lock.Known]. A failing test prints the values to paste.
 type Defect struct {
 	// Name is that of a defect, such as "overlap/deleted/release", or of a warning, such as "busy-waiting".
@@ -25,18 +16,4 @@ type Defect struct {
 	// Needs is the least that a run needs to show the defect: "no fault", "a fault" or "a severe fault". The test fails
 	// if an enumerated case shows it with less. If it is empty, any run may show the defect. A warning has none.
 	Needs string
-}
-
-// known validates the accepted defects.
-func (l Lock) known() (all []impl.KnownDefect, err error) {
-	for _, d := range l.Known {
-		entry := impl.KnownDefect(d)
-		if err := accepted.Check(entry, scenarios.Warnings()); err != nil {
-			return nil, err
-		} else if slices.ContainsFunc(all, func(k impl.KnownDefect) bool { return accepted.Duplicates(k, entry) }) {
-			return nil, fmt.Errorf("%s is listed twice: remove one entry", d.Name)
-		}
-		all = append(all, entry)
-	}
-	return all, nil
 }

@@ -12,8 +12,6 @@ import (
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
-	"github.com/picklock-dev/picklock/scenarios"
-	"github.com/picklock-dev/picklock/sim"
 )
 
 // Parameter returns a setting of your own, as given by "picklock sweep --vary retry=1ms,10ms" or a scenario's knobs,
@@ -51,7 +49,7 @@ func Parameter[T time.Duration | int | float64 | string](m *Machine, name string
 // readParameters maps the parameters that the calling process has read to what is wrong with their values, or "".
 func readParameters() *sync.Map {
 	type key struct{}
-	if read, onMachine := sim.Local(key{}, func() any { return new(sync.Map) }); onMachine {
+	if read, onMachine := linked().Local(key{}, func() any { return new(sync.Map) }); onMachine {
 		return read.(*sync.Map)
 	}
 	return new(sync.Map)
@@ -68,14 +66,14 @@ func checkingParameters(entry impl.Entry) impl.Entry {
 		}
 		for _, name := range slices.Sorted(maps.Keys(settings.Knobs)) {
 			problem, read := readParameters().Load(name)
-			if !read && entry.Servers && name == string(scenarios.VaryServers) &&
+			if !read && entry.Servers && name == declared.ServersParameter &&
 				settings.Knobs[name] == strconv.Itoa(len(env.Servers)) {
 				continue // it has set the number of servers
 			}
 			if !read {
 				problem = "the constructor does not read it; see docs/reference/plots.md#your-own-parameters"
 			}
-			if !read && name == string(scenarios.VaryLoss) {
+			if !read && name == declared.LossParameter {
 				problem = "the constructor does not read it; for packet loss, write percentages such as loss=0%,0.5%,5%"
 			}
 			if problem != "" {

@@ -18,9 +18,6 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/impl/redislock"
-	"github.com/picklock-dev/picklock/scenarios/runner"
-	"github.com/picklock-dev/picklock/sim"
 )
 
 // Lock is a distributed lock to test: how to make one, and what it guarantees beyond mutual exclusion. It is held to
@@ -179,11 +176,11 @@ func (m *Machine) Redis(change ...func(*redis.Options)) *redis.Client { return m
 func (m *Machine) Redises(change ...func(*redis.Options)) []*redis.Client {
 	var clients []*redis.Client
 	for _, server := range m.env.Servers {
-		options := runner.RedisOptions(m.env.Context, m.env.Dial, server)
+		options := linked().RedisOptions(m.env, server)
 		for _, f := range change {
 			f(options)
 		}
-		client := runner.NewRedisClient(m.env.Context, options)
+		client := linked().NewRedisClient(m.env.Context, options)
 		m.Cleanup(func() { _ = client.Close() })
 		clients = append(clients, client)
 	}
@@ -194,7 +191,7 @@ func (m *Machine) Redises(change ...func(*redis.Options)) []*redis.Client {
 // other client finds a Sentinel at port 26379 of each server, and the name of the primary there is that of the server.
 func (m *Machine) Failover() *redis.FailoverOptions {
 	server, _, _ := strings.Cut(m.env.Servers[0], ":")
-	o := runner.RedisOptions(m.env.Context, m.env.Dial, "")
+	o := linked().RedisOptions(m.env, "")
 	return &redis.FailoverOptions{
 		MasterName: server, SentinelAddrs: []string{server + ":26379"}, Dialer: m.env.Dial,
 		Protocol: o.Protocol, DisableIdentity: true, PoolSize: o.PoolSize, DialerRetries: o.DialerRetries,
@@ -219,7 +216,7 @@ func (m *Machine) Clock() clockwork.Clock { return m.env.Clock }
 func (m *Machine) Random() io.Reader { return m.env.Random }
 
 // Cleanup has f called when the machine ends. f sees the variables of the process that has ended.
-func (m *Machine) Cleanup(f func()) { context.AfterFunc(m.env.Context, sim.Inherit(f)) }
+func (m *Machine) Cleanup(f func()) { context.AfterFunc(m.env.Context, linked().Inherit(f)) }
 
 // Environment is what the locks of this module ask of a machine, see Of.
 func (m *Machine) Environment() impl.Environment {
@@ -228,7 +225,7 @@ func (m *Machine) Environment() impl.Environment {
 		return env
 	}
 	for _, client := range m.Redises() {
-		env.Redises = append(env.Redises, redislock.FromGoRedis(client))
+		env.Redises = append(env.Redises, linked().FromGoRedis(client))
 	}
 	if len(env.Redises) == 1 {
 		env.Redis = env.Redises[0]

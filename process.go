@@ -2,14 +2,12 @@ package picklock
 
 import (
 	"fmt"
-
-	"github.com/picklock-dev/picklock/sim"
 )
 
 // Failf fails the run with an assertion of the caller's own. The failure is shrunk and reported like any violation. It
 // has no effect once the machine has crashed.
 func (m *Machine) Failf(format string, args ...any) {
-	if message := fmt.Sprintf(format, args...); !sim.Abort(message) {
+	if message := fmt.Sprintf(format, args...); !linked().Abort(message) {
 		panic(fmt.Sprintf("picklock: Failf was called by a goroutine that did not start on %s: %s", m.Name(), message))
 	}
 }
@@ -19,7 +17,7 @@ func (m *Machine) Failf(format string, args ...any) {
 // connection pool or a registry of held locks. The key must be comparable.
 func PerProcess[T any](m *Machine, key any, create func() T) T {
 	type typed struct{ key any } // one for each T
-	value, ok := sim.Local(typed{key}, func() any { return new(create()) })
+	value, ok := linked().Local(typed{key}, func() any { return new(create()) })
 	if !ok {
 		panic("picklock: PerProcess was called by a goroutine that did not start on " + m.Name())
 	}

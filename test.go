@@ -2,14 +2,12 @@ package picklock
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/harness/driver"
-	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/internal/harness/launch"
 )
 
 // defaultLease is the lease of a Lock that states none.
@@ -28,11 +26,11 @@ const defaultLease = 10 * time.Second
 // Test seeds the global random generators, so it cannot be used with t.Parallel.
 func Test(t *testing.T, lock Lock) {
 	t.Helper()
-	entry, err := lock.Entry(driver.LockName(t))
+	entry, err := lock.Entry(launch.LockName(t))
 	if err != nil {
 		t.Fatalf("picklock: %v", err)
 	}
-	driver.Test(t, entry, lock.Servers, lock.Lease)
+	launch.Test(t, entry, lock.Servers, lock.Lease)
 }
 
 // Entry validates the lock and gives it a name, for programs that run scenarios by themselves; see
@@ -42,18 +40,20 @@ func (l Lock) Entry(name string) (impl.Entry, error) {
 	if err := l.check(); err != nil {
 		return impl.Entry{}, err
 	}
-	return l.withGate(*l.entry(name), "Lock")
+	return l.withGate(*l.entry(name))
 }
 
-// withGate adds the strict warnings and the accepted defects to an entry. subject is the type that declares them.
-func (l Lock) withGate(entry impl.Entry, subject string) (impl.Entry, error) {
+// withGate adds the strict warnings and the accepted defects to an entry. Without the simulator, their names are
+// checked when the gate begins.
+func (l Lock) withGate(entry impl.Entry) (impl.Entry, error) {
 	entry.Strict = strings.Join(l.Strict, ",")
-	if _, err := scenarios.ParseWarnings(entry.Strict); err != nil {
-		return impl.Entry{}, fmt.Errorf("the %s's Strict: %w", subject, err)
+	for _, d := range l.Known {
+		entry.Known = append(entry.Known, impl.KnownDefect(d))
 	}
-	var err error
-	if entry.Known, err = l.known(); err != nil {
-		return impl.Entry{}, fmt.Errorf("the %s's Known: %w", subject, err)
+	if s := linked(); s != nil {
+		if err := s.CheckNames(entry); err != nil {
+			return impl.Entry{}, err
+		}
 	}
 	return checkingParameters(entry), nil
 }

@@ -7,11 +7,12 @@ import (
 
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/base/declared"
 )
 
 // VaryLoss is the share of the packets that all links drop during the whole run, such as 5%. With values that are no
 // percentages, it is a lock's option of that name.
-const VaryLoss Quantity = "loss"
+const VaryLoss Quantity = declared.LossParameter
 
 const droppedShare Quantity = "drop " + varied
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/internal/base/near"
 )
 
@@ -41,7 +42,7 @@ func (s *Scenario) WithOptions(implementation string, options map[string]string)
 
 // VaryServers is the number of independent Redis servers. For a user-supplied lock on one server it is the name of a
 // parameter instead.
-const VaryServers Quantity = "servers"
+const VaryServers Quantity = declared.ServersParameter
 
 // IsOptionOf is IsOption for a known lock.
 func (q Quantity) IsOptionOf(lock impl.Entry) bool {

@@ -7,7 +7,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/internal/harness/gate"
-	"github.com/picklock-dev/picklock/internal/harness/live"
+	"github.com/picklock-dev/picklock/internal/harness/live/pace"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
@@ -24,7 +24,7 @@ func (c console) While(stage gate.Stage, work func()) {
 	}
 	p := save.NewProgress(c.out, "reporting")
 	defer p.End()
-	live.While(work, func() { p.Show(string(stage)) })
+	pace.While(work, func() { p.Show(string(stage)) })
 }
 
 func (c console) Progress(now campaign.Progress) { c.bar.Campaign(now) }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -19,9 +20,9 @@ import (
 // The environment variables by which another process starts a test binary for the locks that its tests describe.
 const (
 	// ServeVariable, if set, makes it a worker.
-	ServeVariable = "PICKLOCK_WORKER"
+	ServeVariable = declared.ServeVariable
 	// DescribeVariable names the file to which each lock is described.
-	DescribeVariable = "PICKLOCK_DESCRIBE"
+	DescribeVariable = declared.DescribeVariable
 )
 
 // Protocol is the version of what is said between a TestBinary and the process that uses it. It rises with every change

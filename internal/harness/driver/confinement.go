@@ -49,9 +49,3 @@ func serveConfined(t *testing.T, lock impl.Entry) error {
 	defer guard.Enforce(nil)
 	return serve(t, lock)
 }
-
-func warnIfUnconfined(lock impl.Entry) {
-	if lock.Confined && confine.Available() != nil {
-		fmt.Fprintln(os.Stderr, "picklock:", confine.Warning(confine.Available()))
-	}
-}

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"testing"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/explain/accepted"
@@ -24,7 +23,7 @@ import (
 func (tr *trial) failures(r *gate.Result) []string {
 	objections := append(summary.Objections(r.Defects), summary.RecordNotes(r.Result, recordOption)...)
 	notes := summary.EntryNotes(r.Defects, tr.lock)
-	list := summary.Defects(r.Defects, r.Rows, testing.Verbose())
+	list := summary.Defects(r.Defects, r.Rows, tr.Verbose)
 	if len(decide.Showing(r.Defects)) == 0 {
 		incomplete := tr.incomplete(r.Result)
 		// A wrong declaration causes warnings of its own, which would bury its message. But an undeclared refusal can be
@@ -41,7 +40,7 @@ func (tr *trial) failures(r *gate.Result) []string {
 			parts = append(parts, tr.counterexample(&c))
 		}
 	}
-	if testing.Verbose() {
+	if tr.Verbose {
 		notes = append(notes, summary.CountDifferences(r.Defects)...)
 	}
 	notes = append(notes, summary.Excused(r.Rows)...)
@@ -54,7 +53,7 @@ func (tr *trial) failures(r *gate.Result) []string {
 }
 
 func (tr *trial) warnings(r *gate.Result) string {
-	return r.WarningList("-picklock.strict=NAME", testing.Verbose())
+	return r.WarningList("-picklock.strict=NAME", tr.Verbose)
 }
 
 func nonEmpty(parts []string) []string {
@@ -76,7 +75,7 @@ func (tr *trial) counterexample(c *summary.Counterexample) string {
 		lines = append(lines, "the seed does not always run like this; "+tr.nondeterminism())
 	}
 	if c.Saved != nil {
-		for _, line := range reports.PageLines(filepath.Join(outFolder(), c.Saved.Place)) {
+		for _, line := range reports.PageLines(filepath.Join(tr.outFolder(), c.Saved.Place)) {
 			lines = append(lines, visible.Line(line))
 		}
 	}
@@ -92,7 +91,7 @@ func (tr *trial) counterexampleCommand(c *summary.Counterexample) string {
 	if accepted.IsWarning(c.Name) {
 		warnings = []string{c.Name}
 	}
-	return tr.seedCommand(c.Row, fmt.Sprint(c.Seed), warnings, c.Status != decide.New || ignoreKnownFlag.String() != "")
+	return tr.seedCommand(c.Row, fmt.Sprint(c.Seed), warnings, c.Status != decide.New || tr.Options.IgnoreKnown != "")
 }
 
 // unfinished says why seeds have no result; "" = all have one.
@@ -113,7 +112,7 @@ func (tr *trial) unfinished(result decide.Result) string {
 	switch {
 	case result.Complete:
 		return ""
-	case tr.deadline.IsZero() || time.Now().Before(tr.deadline):
+	case tr.SeedsEnd.IsZero() || time.Now().Before(tr.SeedsEnd):
 		return fmt.Sprintf("incomplete: the code crashed in each of its first %d seeds, so the other %d were not run",
 			seedsRun(rows), wanted-seedsRun(rows))
 	default:

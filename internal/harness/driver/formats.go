@@ -4,14 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
-	"github.com/picklock-dev/picklock/internal/harness/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/launch"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/reports/ci"
 )
@@ -22,6 +21,7 @@ type results struct {
 	// files are replaced. stepSummary is GitHub's, to which each lock adds its own result.
 	files, stepSummary []ci.Format
 	annotates          bool
+	stdout             io.Writer
 }
 
 // reported has the locks so far. Tests that get here are not parallel.
@@ -30,18 +30,19 @@ var reported struct {
 	text    []string
 }
 
-// readFormats reads -picklock.result-format. Files are relative to the package, also if a test changes its directory.
-func readFormats() (r results, err error) {
-	if formatFlag.String() == "" {
+// readFormats reads -picklock.result-format.
+func readFormats(formats string, stdout io.Writer) (r results, err error) {
+	if formats == "" {
 		return r, nil
 	}
+	r.stdout = stdout
 	var files, others []string
-	for word := range strings.SplitSeq(formatFlag.String(), ",") {
+	for word := range strings.SplitSeq(formats, ",") {
 		name, file, hasFile := strings.Cut(word, "=")
 		name = strings.ToLower(strings.TrimSpace(name))
 		switch r.annotates = r.annotates || name == "github"; {
 		case file != "" && !filepath.IsAbs(file):
-			files = append(files, name+"="+filepath.Join(locktest.StartFolder, file))
+			files = append(files, name+"="+launch.ResultFile(file))
 		case hasFile || !slices.Contains(ci.Formats(), name): // ParseFormats says what is wrong with a name
 			files = append(files, word)
 		case name == "github":
@@ -73,7 +74,7 @@ func (r results) add(s summary.Summary, text string) (err error) {
 	}
 	reported.summary, reported.text = &s, append(reported.text, text)
 	if r.annotates {
-		err = ci.WriteAnnotations(os.Stdout, own)
+		err = ci.WriteAnnotations(r.stdout, own)
 	}
 	err = cmp.Or(err, ci.Write(io.Discard, r.stepSummary, own, nil),
 		ci.Write(io.Discard, r.files, s.Campaign(), func(w io.Writer) {

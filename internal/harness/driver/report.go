@@ -10,8 +10,9 @@ import (
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/gate"
-	"github.com/picklock-dev/picklock/internal/harness/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/launch"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
+	"github.com/picklock-dev/picklock/internal/harness/testbuild"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
@@ -19,44 +20,43 @@ import (
 
 // report logs the result, and fails the test unless it is a pass. It returns the text of the verdict.
 func (tr *trial) report(r *gate.Result) string {
-	tr.t.Helper()
 	if failure := tr.logReplays(r.Replays); failure != "" {
-		tr.t.Error(failure)
+		tr.fail(failure)
 		return failure
 	}
 	if len(r.Mistakes) > 0 {
 		text := r.Mistakes[0].Problems[0].Text // a test has one lock
-		tr.t.Error("picklock: " + text)
+		tr.fail("picklock: " + text)
 		return text
 	}
 	for _, failure := range r.Gone {
 		tr.Retried(failure)
 	}
-	tell(summary.Vague(r.Defects)...)
+	tr.tell(summary.Vague(r.Defects)...)
 	for _, a := range summary.Applications(r.Rows) {
-		tell(summary.Doubts(&a)...)
-		tr.t.Log(strings.Join(summary.Calls(&a, r.Rows, testing.Verbose()), "\n"))
+		tr.tell(summary.Doubts(&a)...)
+		tr.log(strings.Join(summary.Calls(&a, r.Rows, tr.Verbose), "\n"))
 	}
 	if lines := summary.LockErrors(r.Rows); len(lines) > 0 {
-		tr.t.Log(strings.Join(lines, "\n"))
+		tr.log(strings.Join(lines, "\n"))
 	}
 	if r.Recorded != "" {
-		tell(r.Recorded)
-	} else if r.Conclusion == campaign.AsExpected && !testing.Short() {
-		tell(summary.RecordNotes(r.Result, recordOption)...)
+		tr.tell(r.Recorded)
+	} else if r.Conclusion == campaign.AsExpected && !tr.Short {
+		tr.tell(summary.RecordNotes(r.Result, recordOption)...)
 	}
 	if r.Conclusion == campaign.AsExpected {
 		text := tr.pass(r)
-		tr.t.Log(text)
+		tr.log(text)
 		conditions := r.ConditionLines()
-		tell(conditions...)
+		tr.tell(conditions...)
 		return strings.Join(append([]string{text}, conditions...), "\n")
 	}
 	failures := tr.failures(r)
 	for _, failure := range failures {
-		tr.t.Error(failure)
+		tr.fail(failure)
 	}
-	tr.t.Fail()
+	tr.send(launch.Message{Kind: launch.Fail})
 	return strings.Join(failures, "\n")
 }
 
@@ -75,7 +75,7 @@ func (tr *trial) pass(result *gate.Result) string {
 	if slices.ContainsFunc(result.Defects, func(d decide.Defect) bool { return d.Seeds > 0 }) {
 		verdict = "only accepted defects"
 	}
-	waived := summary.Defects(result.Defects, rows, testing.Verbose())
+	waived := summary.Defects(result.Defects, rows, tr.Verbose)
 	if waived != "" {
 		verdict = fmt.Sprintf("no new defect of the level %s or above", rows[0].FailOn)
 	}
@@ -95,19 +95,19 @@ func (tr *trial) pass(result *gate.Result) string {
 		lines = append(lines, plainNote)
 	}
 	if names := summary.Scenarios(rows, func(row *campaign.Row) bool { return row.Unstable.Seeds > 0 }); len(names) > 0 {
-		lines = append(lines, "a seed ran differently the second time in "+locktest.Some(names)+"; "+tr.nondeterminism())
+		lines = append(lines, "a seed ran differently the second time in "+testbuild.Some(names)+"; "+tr.nondeterminism())
 	}
-	return strings.Join(slices.Concat(lines, tr.build.Notes(), tr.output(rows), nonEmpty([]string{waived})), "\n")
+	return strings.Join(slices.Concat(lines, tr.Build.Notes(), tr.output(rows), nonEmpty([]string{waived})), "\n")
 }
 
 // output is what the lock logged and printed, if a single run was asked for.
 func (tr *trial) output(rows []*campaign.Row) (lines []string) {
-	if seedsRun(rows) != 1 || !testing.Verbose() {
+	if seedsRun(rows) != 1 || !tr.Verbose {
 		return nil
 	}
 	setup := rows[0].Setup(rows[0].Seeds.At(0))
 	setup.Trace = sim.Full
-	outcome, err := runner.Finish(tr.t, setup)
+	outcome, err := runner.Finish(new(testing.T), setup)
 	if err != nil {
 		return []string{"the output could not be collected: " + artifact.Lines(err.Error())}
 	}

@@ -6,19 +6,19 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/internal/base/visible"
-	"github.com/picklock-dev/picklock/internal/harness/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/testbuild"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
 // command is the command line that runs this test again, with further flags.
 func (tr *trial) command(flags ...string) string {
-	words := slices.Concat([]string{"go", "test"}, locktest.VisibleFlags(),
+	words := slices.Concat([]string{"go", "test"}, tr.BuildFlags,
 		[]string{"-run", campaign.TestPattern(tr.lock.Test), testedPackage()}, flags)
-	if text := oversleepFlag.String(); text != "" {
+	if text := tr.Options.Oversleep; text != "" {
 		words = append(words, "-picklock.oversleep="+text)
 	}
 	if tr.plain {
-		words = append(words, "-picklock.build="+locktest.Plain)
+		words = append(words, "-picklock.build="+testbuild.Plain)
 	}
 	return visible.Shell(words...)
 }
@@ -51,10 +51,10 @@ func (tr *trial) rerun(row *campaign.Row, reason campaign.Reason) string {
 	if reason.Kind == campaign.KindWarning {
 		warnings = reason.Defects
 	}
-	return tr.seedCommand(row, reason.Seeds.String(), warnings, len(row.Accepted) > 0 || ignoreKnownFlag.String() != "")
+	return tr.seedCommand(row, reason.Seeds.String(), warnings, len(row.Accepted) > 0 || tr.Options.IgnoreKnown != "")
 }
 
 // footer ends a failure with what may have distorted it, and with the command that runs its seed again.
 func (tr *trial) footer(command string) string {
-	return strings.Join(append(tr.build.Notes(), "run it again: "+command), "\n")
+	return strings.Join(append(tr.Build.Notes(), "run it again: "+command), "\n")
 }

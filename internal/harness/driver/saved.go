@@ -25,10 +25,13 @@ const savedFolder = "testdata/picklock"
 
 // regressionCases reads this lock's saved failures.
 func (tr *trial) regressionCases() (all []gate.RegressionCase, err error) {
-	if scenarioFlag.String() != "" || seedFlag.String() != "" {
+	if tr.Options.Scenario != "" || tr.Options.Seed != "" {
 		return nil, nil
 	}
 	err = filepath.WalkDir("testdata", func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() || filepath.Ext(path) == ".txt" {
+			tr.inputs = append(tr.inputs, path)
+		}
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil
 		} else if err == nil && entry.Type().IsRegular() && filepath.ToSlash(path) == savedFolder {
@@ -51,13 +54,12 @@ func (tr *trial) regressionCases() (all []gate.RegressionCase, err error) {
 
 // logReplays logs the remarks on regression cases that pass, and describes the one that fails; "" if none does.
 func (tr *trial) logReplays(replays []gate.Replay) (failure string) {
-	tr.t.Helper()
 	for _, r := range replays {
 		switch file := visible.Line(r.File); {
 		case !r.Passed:
 			failure = fmt.Sprintf("%s\n(regression case %s)", r.Story, strings.Join(nonEmpty([]string{file, r.Remark}), "; "))
 		case r.Remark != "":
-			tr.t.Logf("%s %s", file, r.Remark)
+			tr.log(file + " " + r.Remark)
 		}
 	}
 	return failure
@@ -71,21 +73,22 @@ func (store) SaveRuns(context.Context, []*campaign.Row) (map[*campaign.Row]*summ
 }
 
 func (s store) SaveCounterexample(c *summary.Counterexample, run reports.Run) (place string, err error) {
+	tr := s.trial
 	lock := strings.ReplaceAll(c.Row.Implementation, "/", "-")
 	place = filepath.Join(c.Row.Scenario.Name, lock, fmt.Sprintf("seed-%d%s", c.Seed, c.FolderSuffix()))
-	place = reports.FreePlace(outFolder(), place)
+	place = reports.FreePlace(tr.outFolder(), place)
 	run.Origin = reports.Origin{
-		Command: s.trial.counterexampleCommand(c), Listing: filepath.Join(outFolder(), index.Name(outFolder())),
+		Command: tr.counterexampleCommand(c), Listing: filepath.Join(tr.outFolder(), index.Name(tr.outFolder())),
 	}
-	return place, reports.WriteFolder(filepath.Join(outFolder(), place), run)
+	return place, reports.WriteFolder(filepath.Join(tr.outFolder(), place), run)
 }
 
-func outFolder() string { return cmp.Or(outFlag.String(), "picklock-out") }
+func (tr *trial) outFolder() string { return cmp.Or(tr.Options.Out, "picklock-out") }
 
 // writeIndex lists the reports that this and earlier tests have saved.
-func writeIndex(r *gate.Result) error {
+func (tr *trial) writeIndex(r *gate.Result) error {
 	if !slices.ContainsFunc(r.Counterexamples, func(c summary.Counterexample) bool { return c.Saved != nil }) {
 		return nil
 	}
-	return index.Write(outFolder())
+	return index.Write(tr.outFolder())
 }

@@ -1,86 +1,78 @@
-// Package driver is what picklock.Test does: it reads the flags, starts workers, runs the gate and logs its result.
+// Package driver is the part of picklock.Test that needs the engine: it starts workers, runs the gate and words its
+// result. Package launch has the rest.
 package driver
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
-	"runtime"
-	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/base/chance"
 	"github.com/picklock-dev/picklock/internal/base/confine"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/gate"
-	"github.com/picklock-dev/picklock/internal/harness/live"
-	"github.com/picklock-dev/picklock/internal/harness/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/launch"
+	"github.com/picklock-dev/picklock/internal/harness/live/pace"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
+	"github.com/picklock-dev/picklock/internal/harness/testbuild"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
 )
 
-// Test tests a lock, or does what the process that started this one asks for. servers and lease are the lock's.
-// The lease is 0 if the lock declares none, and the entry then has the default.
-func Test(t *testing.T, entry impl.Entry, servers int, lease time.Duration) {
-	t.Helper()
-	strict, err := scenarios.ParseWarnings(strictFlag.String())
+// engine answers package launch.
+type engine struct{}
+
+func init() { launch.Link(engine{}) }
+
+func (engine) Answer(t *testing.T, entry impl.Entry, r launch.Request) error {
+	ignore, err := truth("ignoreknown", r.Options.IgnoreKnown)
 	if err != nil {
-		t.Fatalf("picklock: -picklock.strict: %v", err)
-	}
-	if ignore, err := truth("ignoreknown", ignoreKnownFlag); err != nil {
-		t.Fatalf("picklock: %v", err)
+		return err
 	} else if ignore {
 		entry.Known = nil
 	}
-	chance.Prepare(t)
-	description := campaign.DescriptionOf(entry, servers, cmp.Or(lease, entry.Lease))
-	description.Version, description.Test, description.DefaultLease = artifact.Version(), t.Name(), lease == 0
-	description.RacesUnchecked = !sim.DetectsRaces
-	switch {
-	case os.Getenv(campaign.DescribeVariable) != "":
-		description.Unconfinable = entry.Confined && confine.Available() != nil
-		err = campaign.Describe(description)
-	case os.Getenv(campaign.ServeVariable) != "": // a worker must confine itself before it calls confine.Available
-		err = serveConfined(t, entry)
-	default:
-		description.Unconfinable = entry.Confined && confine.Available() != nil
-		warnIfUnconfined(entry)
-		err = (&trial{t: t, lock: description, strict: strict}).run()
+	if os.Getenv(campaign.DescribeVariable) != "" {
+		return campaign.Describe(describe(entry, &r))
 	}
-	if err != nil {
-		t.Fatalf("picklock: %v", err)
-	}
+	return serveConfined(t, entry)
 }
 
-// calls counts the calls of Test in each running test.
-var calls = map[*testing.T]int{} // tests that get here are not parallel
-
-// LockName names a lock after its test. A test's further locks are numbered, or a worker would run the first for all.
-func LockName(t *testing.T) string {
-	name := strings.NewReplacer("!", "-", "+", "-").Replace(t.Name())
-	if calls[t]++; calls[t] > 1 {
-		return fmt.Sprintf("%s.%d", name, calls[t])
+func (engine) Gate(r launch.Request, send func(launch.Message)) {
+	tr := &trial{Request: r, send: send, plain: r.Options.Build == testbuild.Plain}
+	done := launch.Message{Kind: launch.Done}
+	if err := tr.run(); err != nil {
+		done.Text = err.Error()
 	}
-	t.Cleanup(func() { delete(calls, t) })
-	return name
+	done.Inputs = tr.inputs
+	send(done)
 }
 
-// trial is one call of Test in the process that go test started.
+// describe is not for a worker, which must confine itself before it calls confine.Available.
+func describe(entry impl.Entry, r *launch.Request) campaign.Description {
+	d := campaign.DescriptionOf(entry, r.Lock.Servers, r.Lock.Lease)
+	d.Version, d.Test, d.DefaultLease = artifact.Version(), r.Test, r.Lock.DefaultLease
+	d.RacesUnchecked, d.Unconfinable = !sim.DetectsRaces, entry.Confined && confine.Available() != nil
+	return d
+}
+
+// trial is the gate of one call of picklock.Test.
 type trial struct {
-	t     *testing.T
+	launch.Request
+
+	send  func(launch.Message)
 	lock  campaign.Description
 	locks *runner.Locks // run the lock in a worker
-	// build is the workers' binary. plain says that it is not instrumented.
-	build  *locktest.Self
-	plain  bool
-	inputs *workerInputs
+	// plain says that the workers' binary is not instrumented.
+	plain bool
+	// inputs are the files and directories that decide the result, beside those that the workers read.
+	inputs  []string
+	workers atomic.Int64 // started so far
 	// scratch is the workers' temporary directory.
 	scratch string
 
@@ -88,49 +80,74 @@ type trial struct {
 	budget   time.Duration
 	failFast bool
 	results  results
-	// deadline is when the seeds must end, so that -timeout leaves time for the report. It is zero without a -timeout.
-	deadline time.Time
-	log      live.Log
+	pace     pace.Log
 }
 
 // run fails the test for what it finds. An error says that it could not look.
 func (tr *trial) run() (err error) {
-	tr.t.Helper()
-	if tr.results, err = readFormats(); err != nil {
+	if tr.results, err = readFormats(tr.Options.Format, tr.writer(launch.Stdout)); err != nil {
 		return err
+	}
+	for _, u := range tr.Unreported {
+		if err = tr.results.addError(u.Lock, errors.New(u.Reason)); err != nil {
+			return err
+		}
 	}
 	s, text, err := tr.test()
 	if err != nil {
-		return errors.Join(err, tr.results.addError(tr.lock.Name, err))
+		return errors.Join(err, tr.results.addError(tr.Lock.Name, err))
 	}
 	return tr.results.add(s, text)
 }
 
+// readLock describes the lock, with the options that change what fails it.
+func (tr *trial) readLock() (err error) {
+	l := tr.Lock
+	entry := impl.Entry{
+		Name: l.Name, Backend: l.Backend, ServerVersion: l.ServerVersion, Guarantees: l.Guarantees, Strict: l.Strict,
+		Known: l.Known, Confined: l.Confined,
+	}
+	if err = (runner.Simulator{}).CheckNames(entry); err != nil {
+		return err
+	}
+	if tr.strict, err = scenarios.ParseWarnings(tr.Options.Strict); err != nil {
+		return fmt.Errorf("-picklock.strict: %w", err)
+	}
+	ignore, err := truth("ignoreknown", tr.Options.IgnoreKnown)
+	if ignore {
+		entry.Known = nil
+	}
+	if tr.lock = describe(entry, &tr.Request); tr.lock.Unconfinable {
+		tr.tell(confine.Warning(confine.Available()))
+	}
+	return err
+}
+
 // test starts the workers, runs the gate and logs its result. It also returns the text of that.
 func (tr *trial) test() (s summary.Summary, text string, err error) {
-	tr.t.Helper()
+	if err = tr.readLock(); err != nil {
+		return s, "", err
+	}
 	binary := &campaign.TestBinary{}
 	tr.locks = binary.Add(nil, tr.lock)
 	o, err := tr.readOptions()
 	if err != nil {
 		return s, "", err
 	}
-	seeding, reporting := tr.beforeTimeout()
-	tr.log = live.NewLog(time.Now())
-	if tr.While(live.Building, func() { err = tr.chooseBuild(seeding) }); err != nil {
-		return s, "", err
-	}
-	if logsInputs() {
-		tr.inputs = &workerInputs{folder: tr.t.TempDir()}
-	}
+	seeding, endSeeding := until(tr.SeedsEnd)
+	defer endSeeding()
+	reporting, endReporting := until(tr.ReportEnd)
+	defer endReporting()
+	tr.pace = pace.NewLog(tr.Began)
+	tr.pace.Printed = time.Now()
 	tr.scratch, err = os.MkdirTemp(os.Getenv("GOTMPDIR"), "") // a short path leaves room for the names of Unix sockets
 	if err != nil {
 		return s, "", err
 	}
 	defer os.RemoveAll(tr.scratch)
-	binary.Command = tr.worker(tr.build.Program)
+	binary.Command = tr.worker(tr.Build.Program)
 	defer binary.Close()
-	o.Campaign.Workers, o.PlainBuild, o.Deadline = binary.Workers(runtime.GOMAXPROCS(0)), tr.plain, tr.deadline
+	o.Campaign.Workers, o.PlainBuild, o.Deadline = binary.Workers(tr.Workers), tr.plain, tr.SeedsEnd
 	if o.RegressionCases, err = tr.regressionCases(); err != nil {
 		return s, "", err
 	}
@@ -142,39 +159,29 @@ func (tr *trial) test() (s summary.Summary, text string, err error) {
 		return s, "", errors.New(artifact.Lines(err.Error()))
 	}
 	text = tr.report(&result)
-	if err = writeIndex(&result); err == nil && result.Conclusion == campaign.AsExpected {
+	if err = tr.writeIndex(&result); err == nil && result.Conclusion == campaign.AsExpected {
 		err = tr.collectCoverage(seeding, o.Campaign)
 	}
-	binary.Close()
-	return result.Summary, text, cmp.Or(err, tr.inputs.adopt())
+	return result.Summary, text, err
+}
+
+// until returns a context that is cancelled at a time, unless that is zero. A campaign takes only a cancellation for an
+// interrupt.
+func until(end time.Time) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(context.Background())
+	if !end.IsZero() {
+		time.AfterFunc(time.Until(end), cancel)
+	}
+	return ctx, cancel
 }
 
 // collectCoverage runs the suite once more, if that takes a binary of its own.
 func (tr *trial) collectCoverage(ctx context.Context, suite campaign.Campaign) error {
-	if tr.build.Covering == "" {
+	if tr.Build.Covering == "" {
 		return nil
 	}
-	suite.Workers = campaign.Workers{Number: suite.Workers.Number, Command: tr.worker(tr.build.Covering)}
+	suite.Workers = campaign.Workers{Number: suite.Workers.Number, Command: tr.worker(tr.Build.Covering)}
 	suite.Progress = tr.Progress
 	_, err := suite.Run(ctx)
 	return err
-}
-
-// beforeTimeout returns contexts that are cancelled before go test's -timeout kills the process: first that of the
-// seeds, and then that of the report. Each leaves a twentieth of the remaining time, and between 1 and 15 seconds.
-func (tr *trial) beforeTimeout() (seeding, reporting context.Context) {
-	timeout, limited := tr.t.Deadline()
-	if !limited {
-		return tr.t.Context(), tr.t.Context()
-	}
-	left := time.Until(timeout)
-	reserve := min(max(left/20, time.Second), 15*time.Second, left/4)
-	until := func(end time.Time) context.Context {
-		ctx, cancel := context.WithCancel(tr.t.Context())
-		tr.t.Cleanup(cancel)
-		time.AfterFunc(time.Until(end), cancel)
-		return ctx
-	}
-	tr.deadline = timeout.Add(-2 * reserve)
-	return until(tr.deadline), until(timeout.Add(-reserve))
 }

@@ -5,65 +5,36 @@ import (
 	"context"
 	"errors"
 	"flag"
-	"fmt"
 	"net"
 	"os"
 	"os/exec"
 	"os/signal"
 	"runtime"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/chance"
+	"github.com/picklock-dev/picklock/internal/harness/launch"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/testbuild"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
-
-// chooseBuild makes the instrumented worker, or takes this binary if the plain build is asked for.
-func (tr *trial) chooseBuild(ctx context.Context) (err error) {
-	switch buildFlag.String() {
-	case locktest.Plain:
-		tr.plain, tr.build = true, &locktest.Self{}
-		tr.build.Program, err = os.Executable()
-		return err
-	case "", locktest.Instrumented:
-		tr.build, err = locktest.BuildSelf(ctx, tr.t.TempDir)
-	default:
-		return fmt.Errorf("-picklock.build %s: want %s or %s", buildFlag.String(), locktest.Instrumented, locktest.Plain)
-	}
-	switch {
-	case err == nil:
-		return nil
-	case ctx.Err() != nil:
-		return errors.New("incomplete: -timeout ended during the instrumented build, which compiles the standard " +
-			"library the first time: raise -timeout")
-	case errors.Is(err, locktest.ErrNotLinked):
-		return fmt.Errorf("unknown: %w", err)
-	case errors.Is(err, locktest.ErrUnavailable):
-		return fmt.Errorf("unknown: %w; -picklock.build=plain runs without it, and finds fewer bugs", err)
-	}
-	return fmt.Errorf("the instrumented build failed (-picklock.build=plain runs without it): %w", err)
-}
 
 const plainNote = "plain build; not covered: clock skew in package time, goroutine preemption, " +
 	"process identity and package variables; select and math/rand/v2 are nondeterministic"
 
 // worker starts a test binary for this test alone, with the test's own flags.
 func (tr *trial) worker(program string) func(context.Context) *exec.Cmd {
-	covers := testing.CoverMode() != "" && program == cmp.Or(tr.build.Covering, tr.build.Program)
-	var flags []string
-	flag.Visit(func(f *flag.Flag) {
-		if !strings.HasPrefix(f.Name, "test.") || f.Name == "test.short" || covers && f.Name == "test.gocoverdir" {
-			flags = append(flags, "-"+f.Name+"="+f.Value.String())
-		}
-	})
+	flags, covers := tr.WorkerFlags, tr.CoverFlags != nil && program == cmp.Or(tr.Build.Covering, tr.Build.Program)
+	if covers {
+		flags = slices.Concat(flags, tr.CoverFlags)
+	}
 	return func(ctx context.Context) *exec.Cmd {
-		c := locktest.Worker(ctx, program, locktest.StartFolder, []string{tr.lock.Test},
-			slices.Concat(flags, tr.inputs.flags())...)
+		c := locktest.Worker(ctx, program, testbuild.StartFolder, []string{tr.lock.Test},
+			slices.Concat(flags, tr.InputFlags(tr.workers.Add(1)))...)
 		locktest.SetTemporary(c, tr.scratch)
 		if covers {
 			c.WaitDelay = 30 * time.Second // it writes its counters as it exits
@@ -111,7 +82,7 @@ func serve(t *testing.T, lock impl.Entry) error {
 // serveTasks runs the tasks for the named lock, or for any lock if name is empty.
 func serveTasks(t *testing.T, name string) error {
 	blockNameLookups()
-	defer flushInputs()
+	defer launch.FlushInputs()
 	failedBefore := t.Failed() // the parent has run the same code and reports that
 	serving.AfterRun = func() {
 		if t.Failed() && !failedBefore { // the plain build cannot intercept t.Error

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/picklock-dev/picklock/internal/harness/testbuild"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
@@ -26,9 +27,9 @@ type Stop struct {
 
 // script is the Delve commands that lead to the stop.
 func (s Stop) script() string {
-	text := "break " + picklockModule + "/scenarios/runner.breakpoint\ncontinue\n"
+	text := "break " + testbuild.Module + "/scenarios/runner.breakpoint\ncontinue\n"
 	if s.File != "" {
-		const sim = picklockModule + "/sim"
+		const sim = testbuild.Module + "/sim"
 		onMachine := fmt.Sprintf("(*(**%q)(uintptr(&runtime.curg.labels))).process.node.name == %q",
 			sim+".task", s.Machine)
 		// A client that had to connect first passed the line in an earlier instant.

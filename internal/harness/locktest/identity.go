@@ -14,13 +14,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/picklock-dev/picklock/internal/harness/testbuild"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
 // sumSources lists the packages that the tests in a folder are built from, with a checksum of each file. It names no
 // directory, so all checkouts of the same code give the same text.
-func sumSources(ctx context.Context, folder string) ([]byte, error) {
-	list := exec.CommandContext(ctx, "go", "list", "-deps", "-test",
+func sumSources(ctx context.Context, folder, tags string) ([]byte, error) {
+	list := exec.CommandContext(ctx, "go", "list", "-deps", "-test", tags,
 		"-json=Dir,ImportPath,Standard,Module,GoFiles,CgoFiles,CFiles,CXXFiles,HFiles,SFiles,SysoFiles,EmbedFiles")
 	list.Dir = folder
 	out, err := list.Output()
@@ -56,10 +57,10 @@ func sumSources(ctx context.Context, folder string) ([]byte, error) {
 
 // buildAndIdentify makes Program and Build. The binary holds the paths of its checkout, so Build describes what it was
 // made from instead. Where that cannot be known, Build is the binary.
-func (p *Package) buildAndIdentify(ctx context.Context, build Build, flags string, messages io.Writer) error {
+func (p *Package) buildAndIdentify(ctx context.Context, build testbuild.Build, flags string, messages io.Writer) error {
 	sources := make(chan []byte, 1)
 	go func() {
-		sums, _ := sumSources(ctx, p.folder)
+		sums, _ := sumSources(ctx, p.folder, build.Tags(ctx))
 		sources <- sums
 	}()
 	err := p.build(ctx, build, messages)
@@ -74,7 +75,7 @@ func (p *Package) buildAndIdentify(ctx context.Context, build Build, flags strin
 	identity = fmt.Appendln(identity, info.GoVersion, info.Settings, flags)
 	if p.Clocks { // this program has instrumented it
 		self, _ := os.Executable()
-		identity = fmt.Appendln(identity, Instrumented, campaign.BuildOf("", self).Sum)
+		identity = fmt.Appendln(identity, testbuild.Instrumented, campaign.BuildOf("", self).Sum)
 	}
 	p.Build = filepath.Join(p.temporary, "build")
 	return os.WriteFile(p.Build, identity, 0o600)

@@ -16,7 +16,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/internal/dev/long"
-	"github.com/picklock-dev/picklock/internal/harness/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/testbuild"
 )
 
 const (
@@ -91,7 +91,7 @@ func importer(t *testing.T, name, goMod string) *module {
 }
 
 // probe builds the module's test, and checks that its go.mod and the like are left alone.
-func (m *module) probe() (variables locktest.Variables, printed string) {
+func (m *module) probe() (variables testbuild.Variables, printed string) {
 	manifests := func() (texts []string) {
 		paths, _ := filepath.Glob(filepath.Join(m.folder, "*.*"))
 		for _, path := range paths {
@@ -100,7 +100,7 @@ func (m *module) probe() (variables locktest.Variables, printed string) {
 		return texts
 	}
 	before, program := manifests(), filepath.Join(m.TempDir(), "probe.exe")
-	build := locktest.Build{Folder: m.folder, Flags: []string{"-ldflags=-w"}}
+	build := testbuild.Build{Folder: m.folder, Flags: []string{"-ldflags=-w"}}
 	variables, err := build.Compile(m.Context(), program, m.Output())
 	m.check(err)
 	if after := manifests(); !slices.Equal(before, after) {
@@ -132,7 +132,7 @@ func TestImportedLockIsInstrumented(t *testing.T) {
 			m.must(layout.commands...)
 			t.Setenv("GOFLAGS", layout.flags)
 			got, printed := m.probe()
-			want := locktest.Variables{Isolated: []string{"busy (turnstile.go:15)"}}
+			want := testbuild.Variables{Isolated: []string{"busy (turnstile.go:15)"}}
 			if !reflect.DeepEqual(got, want) || printed != "2 points, 2 uses, if, turnstile.go:34, <nil>" {
 				t.Errorf("got %+v, and the probe prints %q", got, printed)
 			}

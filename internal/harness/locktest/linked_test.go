@@ -10,6 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/testbuild"
 )
 
 func TestRewrittenCodeIsLinked(t *testing.T) {
@@ -24,12 +25,12 @@ func TestRewrittenCodeIsLinked(t *testing.T) {
 	m.match(printed, "^2 points, 2 uses")
 
 	t.Setenv("GOFLAGS", "")
-	covered := locktest.Build{Folder: m.folder, Flags: []string{"-ldflags=-w", "-coverpkg=./..."}}
+	covered := testbuild.Build{Folder: m.folder, Flags: []string{"-ldflags=-w", "-coverpkg=./..."}}
 	program := filepath.Join(t.TempDir(), "probe.exe")
 	_, err := covered.Compile(t.Context(), program, t.Output())
 	// A release of Go whose cover tool reads overlays links the hooks, and is then no error.
 	linked := strings.HasPrefix(m.run(program), "2 points, 2 uses")
-	if linked && err != nil || !linked && !errors.Is(err, locktest.ErrNotLinked) {
+	if linked && err != nil || !linked && !errors.Is(err, testbuild.ErrNotLinked) {
 		t.Errorf("the hooks are called: %t, and the build returns %v", linked, err)
 	}
 }

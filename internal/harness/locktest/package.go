@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
+	"github.com/picklock-dev/picklock/internal/harness/testbuild"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -30,7 +31,7 @@ type Package struct {
 	Program   string        // the test binary, once it is there
 	Build     string        // a file that changes whenever the locks do
 	Catalogue *runner.Locks // the built-in locks and its own
-	Variables
+	testbuild.Variables
 
 	folder    string
 	temporary string
@@ -52,16 +53,11 @@ func (p *Package) Open(ctx context.Context, messages io.Writer) error {
 	if err != nil {
 		return err
 	}
-	workingFolder, err := os.Getwd()
+	build, flags, err := testbuild.FromGoFlags(ctx, p.folder, p.temporary)
 	if err != nil {
 		return err
 	}
-	build, flags := Build{Folder: absolute(workingFolder, p.folder)}, goFlags(ctx, p.folder)
-	err = build.inherit(splitGoFlags(flags), workingFolder, p.temporary)
-	if err != nil {
-		return err
-	}
-	tests, err := build.testsOfLocks()
+	tests, err := build.TestsOfLocks()
 	if err != nil {
 		return err
 	}
@@ -127,41 +123,17 @@ func (p *Package) find(ctx context.Context) error {
 }
 
 // build makes the test binary.
-func (p *Package) build(ctx context.Context, build Build, messages io.Writer) (err error) {
-	if p.Clocks {
+func (p *Package) build(ctx context.Context, build testbuild.Build, messages io.Writer) (err error) {
+	if build.Plain = !p.Clocks; p.Clocks {
 		flags := []string{"-ldflags=-w"}
 		if p.Debug {
 			flags = []string{"-ldflags=", "-gcflags=-N -l"}
 		}
 		build.Flags = append(flags, build.Flags...) // the user's -ldflags replace ours
-		p.Variables, err = build.Compile(ctx, p.Program, messages)
-		if errors.Is(err, ErrUnavailable) {
-			return fmt.Errorf("%w; --build plain uses the plain build", err)
-		}
-		return err
 	}
-	compile := exec.Command("go", append([]string{"test", "-c", "-o", p.Program}, build.plainFlags()...)...)
-	compile.Dir = p.folder
-	compile.Env = append(compile.Environ(), "GOTMPDIR="+p.temporary) // what an interrupt leaves goes with it
-	if err := run(ctx, compile, messages); err != nil {
-		return errCompile
-	}
-	return nil
-}
-
-// run runs a command. When it fails, what it has printed goes to messages. The end of ctx interrupts it, so that it can
-// clean up.
-func run(ctx context.Context, c *exec.Cmd, messages io.Writer) error {
-	var printed bytes.Buffer
-	c.Stdout, c.Stderr = &printed, &printed
-	if err := c.Start(); err != nil {
-		return err
-	}
-	stop := context.AfterFunc(ctx, func() { _ = c.Process.Signal(os.Interrupt) })
-	defer stop()
-	err := c.Wait()
-	if err != nil && ctx.Err() == nil {
-		_, _ = messages.Write(printed.Bytes())
+	p.Variables, err = build.Compile(ctx, p.Program, messages)
+	if errors.Is(err, testbuild.ErrUnavailable) {
+		return fmt.Errorf("%w; --build plain uses the plain build", err)
 	}
 	return err
 }
@@ -172,7 +144,7 @@ func (p *Package) describe(ctx context.Context, tests []string, messages io.Writ
 	ask := exec.Command(p.Program, "-test.run="+campaign.TestPattern(tests...), "-test.timeout=10m", framed)
 	ask.Dir, ask.Env = p.folder, append(os.Environ(), campaign.DescribeVariable+"="+file)
 	var printed strings.Builder
-	failure := run(ctx, ask, &printed)
+	failure := testbuild.Run(ctx, ask, &printed)
 	if exit, is := errors.AsType[*exec.ExitError](failure); is && exit.ExitCode() == 1 { // a failed assertion
 		p.Failed = failedTests(printed.String())
 	} else if failure != nil {

@@ -326,6 +326,10 @@ func TestWithoutToolchain(t *testing.T) {
 	program := filepath.Join(m.folder, "locks.exe")
 	m.run("go", "test", "-c", "-o", program)
 	m.env = []string{"PATH="}
+	m.match(m.run(program, "-test.run=Correct", "-picklock.build=plain"), `FAIL.*unknown: .*build it with -tags picklock`)
+	m.env = nil
+	m.run("go", "test", "-c", "-tags=picklock", "-o", program)
+	m.env = []string{"PATH="}
 	m.match(m.run(program, "-test.run=Correct"), `FAIL.*unknown: .*go command is not in PATH; -picklock.build=plain`)
 	m.env = append(m.env, "PICKLOCK_BUILD=plain")
 	m.match(m.run(program, "-test.run=Correct", "-test.timeout=8s", "-picklock.seeds=100000000"),

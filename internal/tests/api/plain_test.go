@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"flag"
+	_ "github.com/picklock-dev/picklock/internal/harness/driver" // the plain build then needs no second binary
 	"net"
 )
 

@@ -15,6 +15,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/live"
+	"github.com/picklock-dev/picklock/internal/harness/live/pace"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -27,8 +28,8 @@ type Progress struct {
 	now     func() time.Time
 	budget  time.Duration // 0 = none
 
-	log     live.Log
-	stage   string    // of its own lines, see live.Log
+	log     pace.Log
+	stage   string    // of its own lines, see pace.Log
 	begin   time.Time // of the units
 	resumed int       // units that were done at the first update; -1 before it
 }
@@ -43,7 +44,7 @@ const (
 func NewProgress(out io.Writer, task string) *Progress {
 	now := time.Now()
 	return &Progress{
-		out: out, task: task, columns: TerminalWidth(out), now: time.Now, begin: now, log: live.NewLog(now), resumed: -1,
+		out: out, task: task, columns: TerminalWidth(out), now: time.Now, begin: now, log: pace.NewLog(now), resumed: -1,
 	}
 }
 
@@ -89,7 +90,7 @@ func (p *Progress) print(stage, line string) {
 // While shows a stage of the preparation until work returns. Nothing else may write to the output meanwhile.
 func (p *Progress) While(stage string, work func()) {
 	defer p.End()
-	live.While(work, func() { p.prepare(stage, visible.Line(stage)) })
+	pace.While(work, func() { p.prepare(stage, visible.Line(stage)) })
 }
 
 func (p *Progress) prepare(stage, state string) {

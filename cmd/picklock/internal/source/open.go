@@ -18,7 +18,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/confine"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/guest"
-	"github.com/picklock-dev/picklock/internal/harness/live"
+	"github.com/picklock-dev/picklock/internal/harness/live/pace"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -35,7 +35,7 @@ func (in *LockSource) open(cmd *cobra.Command, guests *guestFlags) (err error) {
 	if p := save.NewProgress(cmd.ErrOrStderr(), ""); guest.Handles(in.Pkg.Name) {
 		p.While("loading "+in.Pkg.Name, func() { err = in.openGuest(cmd, guests, &messages) })
 	} else {
-		p.While(live.Building, func() { err = in.openPackage(cmd.Context(), &messages) })
+		p.While(pace.Building, func() { err = in.openPackage(cmd.Context(), &messages) })
 	}
 	_, _ = messages.WriteTo(cmd.ErrOrStderr())
 	return err

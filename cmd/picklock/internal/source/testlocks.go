@@ -14,6 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/guest"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/testbuild"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/search"
@@ -61,7 +62,7 @@ func TakesPackage(newCommand func(*LockSource) *cobra.Command) *cobra.Command {
 		}
 		if len(args) == 1 && !chosen {
 			_, build, _ := search.LockOf(args[0]) // the command itself reports a file that it cannot read
-			p.Clocks = build != locktest.Plain
+			p.Clocks = build != testbuild.Plain
 		}
 		defer p.Close()
 		in.Pkg = p
@@ -86,7 +87,7 @@ func (in *LockSource) failToOpen(cmd *cobra.Command, err error) error {
 	if err = fmt.Errorf("--in %s: %w", in.Pkg.Name, err); errors.Is(err, errBudget) {
 		code, err = cli.ExitNothingRan, cli.Fail(cli.ExitNothingRan, err.Error())
 	}
-	if errors.Is(err, locktest.ErrNotLinked) {
+	if errors.Is(err, testbuild.ErrNotLinked) {
 		code, err = cli.ExitUnknown, cli.Fail(cli.ExitUnknown, "unknown: "+err.Error())
 	}
 	if len(in.FailedTests()) > 0 && in.OnFailedTests != nil {
@@ -96,10 +97,10 @@ func (in *LockSource) failToOpen(cmd *cobra.Command, err error) error {
 }
 
 func readBuild(text string) (instrumented bool, _ error) {
-	if text = strings.ToLower(text); text != locktest.Instrumented && text != locktest.Plain {
-		return false, fmt.Errorf("want %s or %s", locktest.Instrumented, locktest.Plain)
+	if text = strings.ToLower(text); text != testbuild.Instrumented && text != testbuild.Plain {
+		return false, fmt.Errorf("want %s or %s", testbuild.Instrumented, testbuild.Plain)
 	}
-	return text == locktest.Instrumented, nil
+	return text == testbuild.Instrumented, nil
 }
 
 // Described are the locks of --in.
@@ -129,7 +130,7 @@ func (in *LockSource) Again(words ...string) string {
 	if in.Pkg != nil {
 		words = append(append(words, "--in", in.Pkg.Name), in.Pkg.Flags...)
 		if !in.Pkg.Clocks {
-			words = append(words, "--build", locktest.Plain)
+			words = append(words, "--build", testbuild.Plain)
 		}
 	}
 	return visible.Shell(words...)

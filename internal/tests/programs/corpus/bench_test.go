@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/harness/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/testbuild"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -35,7 +35,7 @@ var compared = []struct{ form, without string }{
 // same broken locks. The stress tests mostly sleep, so they all run at once.
 func BenchmarkFirstViolation(b *testing.B) {
 	socket := startRedis(b)
-	self, err := locktest.BuildSelf(b.Context(), b.TempDir)
+	self, err := testbuild.BuildSelf(b.Context(), b.TempDir)
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -14,7 +14,7 @@ import (
 	tier "github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/verify"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
-	"github.com/picklock-dev/picklock/internal/harness/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/testbuild"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/search"
@@ -82,7 +82,7 @@ func testRows(t *testing.T, chosen func(row) bool) {
 }
 
 func (r row) skipIfUnavailable(t *testing.T) {
-	if r.race && !slices.Contains(locktest.VisibleFlags(), "-race") {
+	if r.race && !slices.Contains(testbuild.VisibleFlags(), "-race") {
 		t.Skip("needs -race")
 	}
 	if r.design.guest != nil {

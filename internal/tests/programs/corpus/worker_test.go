@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/harness/driver"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/testbuild"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -62,7 +63,7 @@ const onlyVariable = "PICKLOCK_CORPUS_LOCK"
 // workerCommand starts the instrumented binary as the worker of one lock, or of all if only is empty.
 func workerCommand(program, only string) func(context.Context) *exec.Cmd {
 	return func(ctx context.Context) *exec.Cmd {
-		command := locktest.Worker(ctx, program, locktest.StartFolder, []string{"TestRows"})
+		command := locktest.Worker(ctx, program, testbuild.StartFolder, []string{"TestRows"})
 		command.Env = append(command.Env, onlyVariable+"="+only)
 		return command
 	}
@@ -114,7 +115,7 @@ func forSomeRows(t *testing.T, chosen func(row) bool, test func(*testing.T, row,
 	case os.Getenv(campaign.DescribeVariable) != "":
 		t.Skip("picklock run --in does not list the corpus")
 	}
-	build := sync.OnceValues(func() (*locktest.Self, error) { return locktest.BuildSelf(t.Context(), t.TempDir) })
+	build := sync.OnceValues(func() (*testbuild.Self, error) { return testbuild.BuildSelf(t.Context(), t.TempDir) })
 	idle := make(chan *worker, runtime.GOMAXPROCS(0))
 	for range cap(idle) {
 		w := &worker{}

@@ -111,7 +111,7 @@ func TestTimeToFirstDefect(t *testing.T) {
 			t.Fatalf("no defect was found (%v)", err)
 		}
 		times = append(times, took)
-		t.Logf("%v until seed %d of %s", took, caught.Catch.Seed, caught.Scenario.Name)
+		t.Logf("%v until seed %d of %s %s", took, caught.Catch.Seed, caught.Scenario.Name, caught.CaseOf(caught.Catch.Seed))
 	})
 }
 

@@ -15,7 +15,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/explain/accepted"
 	"github.com/picklock-dev/picklock/internal/base/chance"
 	"github.com/picklock-dev/picklock/internal/dev/threshold"
-	"github.com/picklock-dev/picklock/internal/harness/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/testbuild"
 	"github.com/picklock-dev/picklock/internal/tests/programs/forms"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -52,7 +52,7 @@ func TestMeasure(t *testing.T) {
 
 // runInstrumented repeats the test in the instrumented build. It runs its seeds itself, to learn the name of each.
 func runInstrumented(t *testing.T) {
-	self, err := locktest.BuildSelf(t.Context(), t.TempDir)
+	self, err := testbuild.BuildSelf(t.Context(), t.TempDir)
 	if err != nil {
 		t.Fatal(err)
 	}

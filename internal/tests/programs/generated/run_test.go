@@ -18,6 +18,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/harness/driver"
 	"github.com/picklock-dev/picklock/internal/harness/gate"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/testbuild"
 	"github.com/picklock-dev/picklock/internal/tests/programs/generated/point"
 	"github.com/picklock-dev/picklock/internal/tests/programs/generated/program"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -65,7 +66,7 @@ type scope struct {
 
 // bench runs programs, and remembers their results.
 type bench struct {
-	build   func() (*locktest.Self, error)
+	build   func() (*testbuild.Self, error)
 	results map[string]Result
 }
 
@@ -74,7 +75,7 @@ func newBench(t *testing.T) *bench {
 		t.Skip("picklock run --in does not list generated programs")
 	}
 	return &bench{
-		build:   sync.OnceValues(func() (*locktest.Self, error) { return locktest.BuildSelf(t.Context(), t.TempDir) }),
+		build:   sync.OnceValues(func() (*testbuild.Self, error) { return testbuild.BuildSelf(t.Context(), t.TempDir) }),
 		results: map[string]Result{},
 	}
 }
@@ -97,7 +98,7 @@ func (b *bench) start(t *testing.T, p point.Point) subject {
 		t.Fatal(err)
 	}
 	worker := &campaign.TestBinary{Command: func(ctx context.Context) *exec.Cmd {
-		command := locktest.Worker(ctx, self.Program, locktest.StartFolder, []string{"TestWorker"})
+		command := locktest.Worker(ctx, self.Program, testbuild.StartFolder, []string{"TestWorker"})
 		command.Env = append(command.Env, pointVariable+"="+p.String())
 		return command
 	}}

@@ -18,7 +18,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/dev/threshold"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
-	"github.com/picklock-dev/picklock/internal/harness/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/testbuild"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -37,7 +37,7 @@ func TestMeasure(t *testing.T) {
 		t.Skip("it takes minutes; -measure . runs it")
 	}
 	if !sim.Instrumented() {
-		self, err := locktest.BuildSelf(t.Context(), t.TempDir)
+		self, err := testbuild.BuildSelf(t.Context(), t.TempDir)
 		if err != nil {
 			t.Fatal(err)
 		}

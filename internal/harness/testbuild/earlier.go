@@ -1,4 +1,4 @@
-package locktest
+package testbuild
 
 import (
 	"crypto/sha256"
@@ -32,18 +32,6 @@ func (b Build) earlierBinary(command *exec.Cmd) earlierBinary {
 func (e earlierBinary) isFirst() bool {
 	_, err := os.Stat(filepath.Dir(string(e)))
 	return err != nil
-}
-
-// announceFirstBuild prefers the terminal, since go test holds back the output of a running test.
-func announceFirstBuild() {
-	out := os.Stderr
-	if terminal, err := os.OpenFile("/dev/tty", os.O_WRONLY, 0); err == nil {
-		defer terminal.Close()
-		out = terminal
-		fmt.Fprint(out, "\r") // the notice replaces a line of progress
-	}
-	fmt.Fprintln(out, "picklock: compiling the standard library and the test with simulated clocks; "+
-		"this takes about two CPU minutes more, once")
 }
 
 func (e earlierBinary) offer(output string) {

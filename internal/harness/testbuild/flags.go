@@ -1,4 +1,4 @@
-package locktest
+package testbuild
 
 import (
 	"context"
@@ -28,6 +28,38 @@ func splitGoFlags(text string) (words []string) {
 		words = append(words, match[1]+match[2]+match[3])
 	}
 	return words
+}
+
+// EngineTag is the build tag with which the root package imports the engine.
+const EngineTag = "picklock"
+
+// Tags is the flag with the user's tags and EngineTag.
+func (b Build) Tags(ctx context.Context) string {
+	own := ""
+	for _, word := range append(splitGoFlags(goFlags(ctx, b.Folder)), b.Flags...) {
+		if name, value, _ := strings.Cut(word, "="); name == "-tags" || name == "--tags" {
+			own = value
+		}
+	}
+	tags := append(strings.Fields(strings.ReplaceAll(own, ",", " ")), EngineTag)
+	return "-tags=" + strings.Join(tags, ",")
+}
+
+// withEngine adds Tags, which replaces the earlier -tags of a command.
+func (b Build) withEngine(ctx context.Context) Build {
+	b.Flags = append(slices.Clone(b.Flags), b.Tags(ctx))
+	return b
+}
+
+// FromGoFlags is the build that GOFLAGS asks for in a folder. It also returns that variable.
+func FromGoFlags(ctx context.Context, folder, scratch string) (b Build, flags string, err error) {
+	workingFolder, err := os.Getwd()
+	if err != nil {
+		return b, "", err
+	}
+	b.Folder, flags = absolute(workingFolder, folder), goFlags(ctx, folder)
+	err = b.inherit(splitGoFlags(flags), workingFolder, scratch)
+	return b, flags, err
 }
 
 // goCommandLine has the arguments and the directory of the go command that started this process, where /proc shows

@@ -1,4 +1,4 @@
-package locktest
+package testbuild
 
 import (
 	"bytes"
@@ -19,12 +19,14 @@ import (
 type listed struct {
 	Dir, ImportPath            string
 	GoFiles, CgoFiles, Imports []string
+	EmbedFiles                 []string
 	Module                     *overlay.Module
 }
 
 // list returns the packages of the test binary outside the standard library, each after those that it imports.
 func (b Build) list(ctx context.Context) (packages []listed, err error) {
-	arguments := []string{"list", "-e", "-deps", "-test", "-json=Dir,ImportPath,GoFiles,CgoFiles,Imports,Module"}
+	const fields = "-json=Dir,ImportPath,GoFiles,CgoFiles,EmbedFiles,Imports,Module"
+	arguments := []string{"list", "-e", "-deps", "-test", fields}
 	list := exec.CommandContext(ctx, "go", append(arguments, b.plainFlags()...)...)
 	list.Dir = b.Folder
 	out, err := list.Output()
@@ -73,7 +75,7 @@ func selectLock(packages []listed) (selected []listed, skipped []string) {
 func withoutHarness(packages []listed) map[string]bool {
 	harness, others := map[string]bool{}, map[string]bool{}
 	for _, p := range slices.Backward(packages) {
-		if harness[p.ImportPath] || p.Module.Path == picklockModule {
+		if harness[p.ImportPath] || p.Module.Path == Module {
 			mark(harness, p.Imports)
 		} else if !lockcode.IsClient(p.ImportPath) {
 			others[p.ImportPath] = true

@@ -1,4 +1,4 @@
-package locktest
+package testbuild
 
 import (
 	"fmt"
@@ -13,8 +13,8 @@ import (
 	"strings"
 )
 
-// picklockModule is the package that tests import to describe a lock.
-const picklockModule = "github.com/picklock-dev/picklock"
+// Module is the package that tests import to describe a lock.
+const Module = "github.com/picklock-dev/picklock"
 
 // lockTest is the function that describes a lock, as testCalls has it.
 const lockTest = "picklock.Test"
@@ -22,9 +22,9 @@ const lockTest = "picklock.Test"
 // testFunctions all count as lockTest.
 var testFunctions = []string{"Test", "TestJob", "TestLeader"}
 
-// testsOfLocks lists the tests of the package that call picklock.Test, by themselves or through other functions of
+// TestsOfLocks lists the tests of the package that call picklock.Test, by themselves or through other functions of
 // the test files.
-func (b Build) testsOfLocks() ([]string, error) {
+func (b Build) TestsOfLocks() ([]string, error) {
 	files, err := b.testFiles()
 	if err != nil {
 		return nil, err
@@ -79,7 +79,7 @@ const howToDescribe = "write one: func TestMyLock(t *testing.T) { picklock.Test(
 func testCalls(file *ast.File, mentions map[string][]string) {
 	imported := ""
 	for _, spec := range file.Imports {
-		if path, _ := strconv.Unquote(spec.Path.Value); path == picklockModule {
+		if path, _ := strconv.Unquote(spec.Path.Value); path == Module {
 			if imported = "picklock"; spec.Name != nil {
 				imported = spec.Name.Name
 			}

@@ -1,4 +1,4 @@
-package locktest
+package testbuild
 
 import (
 	"slices"
@@ -6,7 +6,7 @@ import (
 )
 
 func TestTheStandardLibraryIsNotCovered(t *testing.T) {
-	own := []string{"github.com/picklock-dev/picklock/internal/harness/locktest"}
+	own := []string{"github.com/picklock-dev/picklock/internal/harness/testbuild"}
 	if got := listCovered(t.Context(), ".", nil, []string{"."}); !slices.Equal(got, own) {
 		t.Errorf("got %q, want %q", got, own)
 	}

@@ -1,4 +1,4 @@
-package locktest
+package testbuild
 
 import (
 	"context"
@@ -36,35 +36,33 @@ func (b *Build) covered(ctx context.Context) (patterns, packages []string) {
 	return patterns, packages
 }
 
-// forWorker returns the same selection for the instrumented build. That reaches the standard library through a link in
-// the user's cache, and a relative pattern selects by directory, so one above the cache is replaced by import paths.
-func (b *Build) forWorker(ctx context.Context, patterns []string) (selection []string) {
-	cache, _ := os.UserCacheDir() // the build reports that there is none
-	for _, pattern := range patterns {
-		tree, isTree := strings.CutSuffix(pattern, "/...")
-		if tree = filepath.Join(b.Folder, tree); isTree && isRelative(pattern) && isInTree(cache, tree) {
-			selection = append(selection, b.linkedInTree(ctx, tree)...)
-		} else {
-			selection = append(selection, pattern)
+// forWorker returns the same selection for the worker's build. Import paths replace the patterns if these would select
+// more there: a part of the engine, or the standard library, which that build reaches through the user's cache.
+func (b *Build) forWorker(ctx context.Context, patterns, packages []string) (selection []string) {
+	if patterns == nil {
+		return nil
+	}
+	isBelow := func(directory string) bool { // a relative pattern selects by directory
+		return slices.ContainsFunc(patterns, func(pattern string) bool {
+			tree, isTree := strings.CutSuffix(pattern, "/...")
+			return isTree && isRelative(pattern) && isInTree(directory, filepath.Join(b.Folder, tree))
+		})
+	}
+	selected := func(b Build) (paths []string) {
+		linked, _ := b.list(ctx) // the build reports what is wrong
+		for _, p := range linked {
+			if path, _, _ := strings.Cut(p.ImportPath, " "); isBelow(p.Dir) || slices.Contains(packages, path) {
+				paths = append(paths, path) // without the suffix of a test's variant
+			}
 		}
+		return paths
+	}
+	cache, _ := os.UserCacheDir() // the build reports that there is none
+	selection = selected(*b)
+	if selection == nil || !isBelow(cache) && len(selection) == len(selected(b.withEngine(ctx))) {
+		return patterns
 	}
 	return selection
-}
-
-// linkedInTree lists the packages of the test binary that are in a directory tree, except for the standard library.
-func (b *Build) linkedInTree(ctx context.Context, tree string) (packages []string) {
-	const format = "{{if not .Standard}}{{.ImportPath}}\t{{.Dir}}{{end}}"
-	arguments := append([]string{"list", "-e", "-test", "-deps", "-f", format}, b.plainFlags()...)
-	list := exec.CommandContext(ctx, "go", arguments...)
-	list.Dir = b.Folder
-	out, _ := list.Output() // the build reports what is wrong
-	for line := range strings.SplitSeq(string(out), "\n") {
-		name, directory, _ := strings.Cut(line, "\t")
-		if path, _, _ := strings.Cut(name, " "); isInTree(directory, tree) { // a test's variant has a suffix
-			packages = append(packages, path)
-		}
-	}
-	return packages
 }
 
 // isInTree reports whether the pattern tree/... selects a directory. It selects nothing below a vendor directory.

@@ -1,12 +1,14 @@
-package locktest
+package testbuild
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -27,10 +29,12 @@ var ErrUnavailable = errors.New("no instrumented build")
 // errCompile is returned after the compiler's messages have been written.
 var errCompile = errors.New("its tests do not build")
 
-// Build describes an instrumented test binary.
+// Build describes a test binary that has the engine.
 type Build struct {
 	Folder string
 	Flags  []string // for the go command
+	// Plain leaves all instrumentation out.
+	Plain bool
 	// Overlay is the user's own overlay, which maps paths to their replacements.
 	Overlay map[string]string
 	// Verbatim leaves the user's files as they are. The cover tool needs that: it ignores overlays.
@@ -82,6 +86,10 @@ func Some(names []string) string {
 
 // Compile writes the binary to program. What the compiler says of a failure goes to messages.
 func (b Build) Compile(ctx context.Context, program string, messages io.Writer) (Variables, error) {
+	b = b.withEngine(ctx)
+	if b.Plain {
+		return Variables{}, b.compilePlain(ctx, program, messages)
+	}
 	packages, skipped := b.sources(ctx)
 	if b.Verbatim {
 		for _, p := range packages {
@@ -221,13 +229,23 @@ func (b Build) compile(ctx context.Context, program string, changes overlay.Rewr
 		return err
 	}
 	command.Env = append(command.Env, "GOTMPDIR="+scratch)
-	if err := run(ctx, command, messages); ctx.Err() != nil {
+	if err := Run(ctx, command, messages); ctx.Err() != nil {
 		return ctx.Err()
 	} else if err != nil {
 		return errCompile
 	}
 	earlier.keep(built)
 	return os.Rename(built, program)
+}
+
+func (b Build) compilePlain(ctx context.Context, program string, messages io.Writer) error {
+	command := exec.Command("go", append([]string{"test", "-c", "-vet=off", "-o", program}, b.plainFlags()...)...)
+	command.Dir = b.Folder
+	command.Env = append(command.Environ(), "GOTMPDIR="+filepath.Dir(program)) // what an interrupt leaves goes with it
+	if err := Run(ctx, command, messages); err != nil {
+		return cmp.Or(ctx.Err(), errCompile)
+	}
+	return nil
 }
 
 // compilerFlags leave out what only a debugger needs, unless the user has flags for the compiler.
@@ -252,7 +270,7 @@ func (b Build) sources(ctx context.Context) (all []*rewritten, skipped []string)
 		}
 		var paths []string
 		for _, name := range slices.Concat(p.GoFiles, p.CgoFiles) {
-			if p.Module.Path != picklockModule || strings.HasSuffix(name, "_test.go") {
+			if p.Module.Path != Module || strings.HasSuffix(name, "_test.go") {
 				paths = append(paths, filepath.Join(p.Dir, name))
 			}
 		}
@@ -270,7 +288,7 @@ func (b Build) sources(ctx context.Context) (all []*rewritten, skipped []string)
 
 // Rewrites reports whether the build changes a file that is no test, in the user's packages or in the further ones.
 func (b Build) Rewrites(ctx context.Context, further []string) bool {
-	packages, _ := b.sources(ctx)
+	packages, _ := b.withEngine(ctx).sources(ctx)
 	for _, p := range packages {
 		if !p.module.IsLocal() && !slices.Contains(further, p.path()) {
 			continue

@@ -1,4 +1,4 @@
-package locktest
+package testbuild
 
 import (
 	"slices"
@@ -19,7 +19,7 @@ func TestSelectLock(t *testing.T) {
 		{module: client, imports: "sync", releases: true},
 		{module: client, suffix: "/recipe", imports: client, selected: true},
 		{module: "server", imports: "sync", releases: true},
-		{module: picklockModule, imports: "server " + client},
+		{module: Module, imports: "server " + client},
 		{module: "go.uber.org/atomic"},
 		{module: "pool", imports: "sync", releases: true}, // only the logger uses it
 		{module: "logger", imports: "sync pool go.uber.org/atomic"},
@@ -30,10 +30,11 @@ func TestSelectLock(t *testing.T) {
 		{module: "split", imports: "logger pure", selected: true},
 		{module: "split", suffix: "/driver", imports: client, selected: true},
 		{module: "wrapper", imports: "split split/driver " + client + "/recipe", selected: true},
-		{module: "main", imports: "wrapper agnostic server " + client + " " + picklockModule, selected: true},
+		{module: "main", imports: "wrapper agnostic server " + client + " " + Module, selected: true},
 	} {
 		next := listed{
-			Dir: "testdata/imported/turnstile", ImportPath: p.module + p.suffix, Imports: strings.Fields(p.imports),
+			Dir:        "../locktest/testdata/imported/turnstile",
+			ImportPath: p.module + p.suffix, Imports: strings.Fields(p.imports),
 			Module: &overlay.Module{Path: p.module, Main: p.module == "main"},
 		}
 		if p.releases {

@@ -1,4 +1,4 @@
-package locktest
+package testbuild
 
 import (
 	"context"
@@ -17,7 +17,7 @@ import (
 // StartFolder is where the test binary was started: under go test, the directory of its package.
 var StartFolder, _ = os.Getwd()
 
-// Self is the instrumented twin of the running test binary.
+// Self is the twin of the running test binary that has the engine.
 type Self struct {
 	Program string
 	// Covering is a second binary that only collects coverage, if Program cannot; see Build.Verbatim.
@@ -31,14 +31,23 @@ var workFolder = regexp.MustCompile(`/go-build\d+/b\d+$`)
 // BuildSelf builds the running test's package with the flags that it was built with. Under go test that happens once
 // per package; a binary that was started by hand builds for each test, in temporary.
 func BuildSelf(ctx context.Context, temporary func() string) (*Self, error) {
+	return buildSelf(ctx, Instrumented, temporary)
+}
+
+// BuildPlainSelf is BuildSelf without the instrumentation.
+func BuildPlainSelf(ctx context.Context, temporary func() string) (*Self, error) {
+	return buildSelf(ctx, Plain, temporary)
+}
+
+func buildSelf(ctx context.Context, kind string, temporary func() string) (*Self, error) {
 	executable, err := os.Executable()
 	folder := filepath.Dir(executable)
 	byHand := err != nil || !workFolder.MatchString(filepath.ToSlash(folder))
 	if byHand {
 		folder = temporary()
 	}
-	self := &Self{Program: filepath.Join(folder, "picklock-worker.exe")}
-	record := filepath.Join(folder, "picklock-worker.json")
+	self := &Self{Program: filepath.Join(folder, "picklock-"+kind+"-worker.exe")}
+	record := filepath.Join(folder, "picklock-"+kind+"-worker.json")
 	if text, err := os.ReadFile(record); err == nil && json.Unmarshal(text, self) == nil {
 		return self, nil
 	}
@@ -50,11 +59,12 @@ func BuildSelf(ctx context.Context, temporary func() string) (*Self, error) {
 		return nil, err
 	}
 	var messages strings.Builder
+	build.Plain = kind == Plain
 	covering := build
 	patterns, covered := build.covered(ctx)
-	selection := build.forWorker(ctx, patterns)
+	selection := build.forWorker(ctx, patterns, covered)
 	covering.Flags = slices.Concat(build.Flags, coverFlags(selection))
-	if testing.CoverMode() != "" && build.Rewrites(ctx, slices.Concat(covered, selection)) {
+	if testing.CoverMode() != "" && !build.Plain && build.Rewrites(ctx, slices.Concat(covered, selection)) {
 		covering.Verbatim, self.Covering = true, filepath.Join(folder, "picklock-coverage.exe")
 		_, err = covering.Compile(ctx, self.Covering, &messages)
 	} else {

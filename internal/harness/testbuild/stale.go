@@ -1,4 +1,4 @@
-package locktest
+package testbuild
 
 import (
 	"bytes"
@@ -40,7 +40,7 @@ func (b Build) checkSources(ctx context.Context, executable, scratch string) err
 	command := exec.Command("go", slices.Concat([]string{"test", "-c", "-vet=off", "-o", again}, flags, inherited,
 		coverFlags(patterns))...)
 	command.Dir, command.Env = b.Folder, append(os.Environ(), env...)
-	err = run(ctx, command, io.Discard)
+	err = Run(ctx, command, io.Discard)
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}

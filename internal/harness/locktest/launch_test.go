@@ -1,0 +1,67 @@
+package locktest_test
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/reports/ci"
+)
+
+func TestPlainBuildHasNoEngine(t *testing.T) {
+	imports := newModule(t).run("go", "list", "-deps", "-test")
+	if !strings.Contains(imports, "picklock/internal/harness/launch\n") {
+		t.Fatalf("the launcher is missing:\n%s", imports)
+	}
+	for _, name := range []string{"sim", "checker", "scenarios", "reports", "faults", "impl/redislock"} {
+		if strings.Contains(imports, "picklock-dev/picklock/"+name) {
+			t.Errorf("the plain build of a user's test compiles %s", name)
+		}
+	}
+}
+
+func TestLauncherJoinsTheResultsOfLocks(t *testing.T) {
+	m := newModule(t)
+	m.write("misnamed_test.go", `package locks
+import ("testing"; "github.com/picklock-dev/picklock")
+func TestMisnamed(t *testing.T) {
+	New := func(*picklock.Machine) (picklock.Mutex, error) { return picklock.Mutex{}, nil }
+	picklock.Test(t, picklock.Lock{New: New, Strict: []string{"slow"}})
+}`)
+	m.expect(map[string]string{
+		"Correct": `habits_test.go:\d+: \d+ seeds of 1 scenario: ` + passes, "Panic": `my words.*::error .*--- FAIL`,
+		"Misnamed": `misnamed_test.go:5: picklock: the Lock's Strict: no warning is named "slow".*--- FAIL`,
+	}, "-picklock.result-format=github,json=result.json", "-picklock.seeds=20", "-picklock.shrink=0s")
+	file := filepath.Join(m.folder, "result.json")
+	result, err := ci.ReadJSON(strings.NewReader(m.read(file)))
+	m.check(err)
+	if result.Passed != 1 || result.Failed != 2 {
+		t.Errorf("got %d passed and %d failed, want 1 and 2", result.Passed, result.Failed)
+	}
+
+	m.expect(map[string]string{"Correct": `want instrumented or plain`}, "-picklock.build=none",
+		"-picklock.result-format=json=result.json")
+	if _, err := os.Stat(file); err == nil {
+		t.Error("the result of an earlier run is still there")
+	}
+}
+
+// The go command knows only what the launcher has read.
+func TestCachedPassDependsOnTheEngine(t *testing.T) {
+	long.ForRelease(t)
+	m := newModule(t)
+	old := time.Now().Add(-time.Hour) // the go command caches no test that reads a fresh file
+	m.check(os.Chtimes(filepath.Join(m.folder, "go.mod"), old, old))
+	run := func() string { return m.run("go", "test", "-short", "-run=Correct", ".") }
+	m.match(run(), `ok\s+locks\s+\d`)
+	m.match(run(), `\(cached\)`)
+
+	m.env = []string{"GODEBUG=gocachehash=1"}
+	if !regexp.MustCompile(`HASH\[testInputs\]: "open \S+/checker/history `).MatchString(run()) {
+		t.Error("a pass would be reused after a change of the engine")
+	}
+}
