@@ -222,7 +222,7 @@ func (w *World) HealLinks() {
 // conn is a connection; each end is one side of it.
 type conn struct {
 	unanswered bool // the server has not replied since the client's latest request
-	listens    bool // what a Listener said when it last wrote
+	listens    bool // what a Listener said when it last read or wrote
 
 	id             uint64
 	host           string // the name that was dialed, if any
@@ -336,9 +336,7 @@ func (w *World) identify(m *Message) {
 		m.from.sent++
 		m.Number = m.from.sent
 		c.unanswered = !m.Reply || c.unanswered && m.Unasked
-		if listener, ok := m.from.session.(Listener); ok {
-			c.listens = listener.Listens()
-		}
+		m.from.noteListening()
 	}
 	c.followHandshake(m)
 	w.tell(FateWritten, m)
@@ -641,8 +639,15 @@ func (e *end) take(m *Message) {
 	switch {
 	case e.session != nil:
 		e.session.Bytes(m.raw)
+		e.noteListening() // a command that blocks writes nothing
 	case e.wire != nil:
 		e.receive(m.raw)
+	}
+}
+
+func (e *end) noteListening() {
+	if listener, ok := e.session.(Listener); ok && !e.gone {
+		e.conn.listens = listener.Listens()
 	}
 }
 

@@ -18,6 +18,12 @@ def connect(m, timeout=None):
     m.host, m.port, retry=None, socket_timeout=timeout, socket_keepalive=True, socket_keepalive_options=PROBES)
 def relies(m): connect(m).blpop("empty", 0.5)
 def pipelines(m): connect(m).pipeline(transaction=False).get("empty").blpop("empty", 0).execute()
+def blocks_behind(m):
+  connection = connect(m).connection_pool.get_connection()
+  connection.send_command("GET", "empty")
+  connection.send_command("BLPOP", "empty", 0)
+  connection.read_response()
+  connection.read_response()
 def blocks(m): connect(m).blpop("empty", 0)
 def subscribes(m):
   channel = connect(m).pubsub()
@@ -51,6 +57,7 @@ func TestKeepAliveExtendsTheBoundOnlyIfItEndsTheWait(t *testing.T) {
 	}{
 		{"relies", losesReply, ""},
 		{"blocks", losesPower, ""},
+		{"blocks_behind", losesPower, ""},
 		{"pipelines", losesPower, ""},
 		{"subscribes", losesPower, ""},
 		{"sleeps", losesReply, checker.LostWakeUp},
