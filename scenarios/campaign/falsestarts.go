@@ -13,7 +13,7 @@ const (
 // neverStarts counts a block, and reports whether its lock has had nothing but too many false starts.
 func (r *underway) neverStarts(row *Row, block *Tally) bool {
 	lock, seeds, most := row.Implementation, block.Crashes.Seeds, mostCrashes
-	mayAccept := r.needsWholeRuns() || row.Stated || len(row.Accepted)+len(row.Known) > 0
+	mayAccept := r.needsWholeRuns() || row.Stated || row.mayPassWithViolation()
 	if ofTest(r.Locks, lock) && !mayAccept {
 		seeds, most = block.falseStarts(), mostFalseStarts
 	}

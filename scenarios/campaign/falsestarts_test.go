@@ -45,3 +45,16 @@ func TestFalseStartsEndACampaign(t *testing.T) {
 		}
 	}
 }
+
+func TestFailuresThatDoNotFailTheGateAreNoFalseStarts(t *testing.T) {
+	c := testCampaign(t, Workers{}, calm, calm)
+	c.Locks = c.Locks.With(impl.Entry{Name: "own", Backend: "redis", Library: true, Lease: time.Second})
+	c.Implementations, c.Seeds, c.TakeTurns, c.FailOn = []string{"own"}, scenarios.SeedsUpTo(40), true, "critical"
+	panics := tally.Property{Property: checker.LockCode, Violated: 1, First: &tally.First{Seed: 1}}
+	got := countedSeeds(t, c, 1, func(task) answer {
+		return answer{block: block{Tally: Tally{Ran: 1, Properties: []tally.Property{panics}}}}
+	})
+	if !slices.Equal(got, []int{40, 40}) {
+		t.Errorf("the rows count %v seeds, want all 40", got)
+	}
+}
