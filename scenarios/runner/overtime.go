@@ -1,6 +1,10 @@
 package runner
 
-import "time"
+import (
+	"time"
+
+	"github.com/picklock-dev/picklock/scenarios"
+)
 
 // mayCallAt reports whether the client may still begin a call at a time.
 //
@@ -18,6 +22,9 @@ func (c *client) mayCallAt(at time.Duration) bool {
 	c.do(func() {
 		b := r.bounds()
 		overtime := min(b.Liveness, b.Overtime) - s.Grace // the run itself ends after b.Overtime
+		if r.skipsFreely() {
+			overtime = 0
+		}
 		c.process.Go("overtime", func() { answer <- overtime })
 	})
 	// ranked: a client that has stopped calls no more
@@ -27,4 +34,10 @@ func (c *client) mayCallAt(at time.Duration) bool {
 	case <-c.process.Context().Done():
 		return false
 	}
+}
+
+// skipsFreely reports whether a job can have nothing to do, and no lock key is left that could keep it out.
+func (r *run) skipsFreely() bool {
+	return r.policy.options.MaySkip && r.footprint.known() && r.scenario.Server == scenarios.RedisMachine &&
+		len(r.lockState()) == 0
 }
