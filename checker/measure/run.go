@@ -34,7 +34,7 @@ type Call struct {
 	*history.Event // by which it was made
 	Outcome        Outcome
 	Took           time.Duration // to its return, or to the end of the caller or of the run
-	begin, end     int           // positions of events; end is checker.None if it lasted as long as the run
+	begin, end     int           // positions of events; end is timeline.None if it lasted as long as the run
 	neverWaits     bool          // it is a job's call that was skipped, or the whole life of a leader loop
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/reports/spacetime"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -132,9 +133,9 @@ func TestPictureShowsTheRun(t *testing.T) {
 		t.Errorf("the lanes are %q, the page has %q", heads, lanes)
 	}
 	holds, overlaps := 0, 0
-	for _, c := range s.run.Timeline.Claims() {
+	for _, c := range checker.Claims(s.run.Timeline) {
 		holds++
-		for _, other := range s.run.Timeline.Claims() {
+		for _, other := range checker.Claims(s.run.Timeline) {
 			if other.Process != c.Process && other.Start < c.End && c.Start < other.End {
 				overlaps++
 			}

@@ -4,8 +4,9 @@ import (
 	"context"
 	"errors"
 	"flag"
-	_ "github.com/picklock-dev/picklock/internal/harness/driver" // the plain build then needs no second binary
 	"net"
+
+	_ "github.com/picklock-dev/picklock/internal/harness/driver" // the plain build then needs no second binary
 )
 
 // These tests use the plain build unless they ask for the other, which spares a first go test ./... a second build of

@@ -92,7 +92,7 @@ var falseAlarmRows = []row{
 var triesOnce = clients(holds("0s", "10ms"), "wait 300ms, try, unlock")
 
 // excusedAnswerRows have correct locks with an answer that contradicts the grants, and that a rule of
-// checker/uncertainty.go leaves out.
+// checker/property/answers/uncertainty.go leaves out.
 var excusedAnswerRows = []row{
 	{
 		design: bareQuorum, label: "refusal after a fault of the servers",
