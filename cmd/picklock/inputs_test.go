@@ -66,11 +66,12 @@ func TestReadersIgnoreEncodingAndSpacing(t *testing.T) {
 		return r, err
 	}
 	stored := func(name string) string { return fixture(t, "stored/f77446a/"+name) }
+	scenario := fixture(t, "stored/277a72d/gate.yaml")
 	for name, test := range map[string]struct {
 		text string
 		read func(name string) (any, error)
 	}{
-		"scenario.yaml": {strings.Replace(stored("gate.yaml"), "Three", "Três 🔒", 1), func(name string) (any, error) {
+		"scenario.yaml": {strings.Replace(scenario, "Three", "Três 🔒", 1), func(name string) (any, error) {
 			s, err := scenarios.Load(name)
 			return cmp.Or(s, &scenarios.Scenario{}).YAML(), err
 		}},
@@ -78,7 +79,7 @@ func TestReadersIgnoreEncodingAndSpacing(t *testing.T) {
 			r, _, err := search.Files{}.ReadReplay(name)
 			return r, err
 		}},
-		"shrunk.txt": {stored("run/shrunk/shrunk.txt"), func(name string) (any, error) {
+		"shrunk.txt": {fixture(t, "stored/277a72d/run/shrunk/shrunk.txt"), func(name string) (any, error) {
 			s, err := search.Files{}.ReadScript(name)
 			if err == nil {
 				s.Scenario.AsFile()

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/explain/accepted"
 	"github.com/picklock-dev/picklock/checker/explain/cause"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
