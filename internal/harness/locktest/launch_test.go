@@ -65,3 +65,25 @@ func TestCachedPassDependsOnTheEngine(t *testing.T) {
 		t.Error("a pass would be reused after a change of the engine")
 	}
 }
+
+// The gate reads the regression cases in another process.
+func TestCachedPassDependsOnRegressionCases(t *testing.T) {
+	long.ForRelease(t)
+	m := newModule(t)
+	m.write("whole_test.go", `package locks
+import ("flag"; "testing"; "github.com/picklock-dev/picklock")
+func TestWhole(t *testing.T) {
+	flag.Set("picklock.seeds", "1")
+	test(t, func(*picklock.Machine, *Lock, *picklock.Mutex) {})
+}`)
+	m.write("testdata/picklock/README.md", "")
+	old := time.Now().Add(-time.Hour) // the go command caches no test that reads a fresh file
+	for _, name := range []string{"go.mod", "testdata/picklock/README.md", "testdata/picklock", "testdata", "."} {
+		m.check(os.Chtimes(filepath.Join(m.folder, name), old, old))
+	}
+	run := func() string { return m.run("go", "test", "-short", "-run=Whole", ".") }
+	m.match(run(), `ok\s+locks\s+\d`)
+	m.match(run(), `\(cached\)`)
+	m.write("testdata/picklock/new.txt", "no regression case")
+	m.match(run(), `new\.txt.*FAIL`)
+}
