@@ -30,7 +30,7 @@ func forSample(t *testing.T, part uint, measure func(*testing.T, *campaign.Campa
 		name := r.lockName(r.bug)
 		isNew := !seen[name] && r.inWorker() && r.bug != "" && r.defect != "" && r.missed == "" && !r.inCode()
 		seen[name] = seen[name] || isNew
-		return isNew && uint(crc32.ChecksumIEEE([]byte(name)))%*yieldFlag == part
+		return isNew && uint(crc32.ChecksumIEEE([]byte(name)))%*yieldFlag == part%*yieldFlag
 	}, func(t *testing.T, r row, w *worker) {
 		w.Close()
 		w.Command = workerCommand(w.program, r.lockName(r.bug))
