@@ -121,8 +121,13 @@ func TestUsersFilesAreKept(t *testing.T) {
 			plant(t, out, beside...)
 			_, complaint, code := inProcess(t.Context(), line, out)
 			again := slices.Sorted(maps.Keys(listing(t, out)))
-			if diff := cmp.Diff(slices.Sorted(slices.Values(append(beside, written...))), again); code != usual || diff != "" {
+			isCopy := func(name string) bool { return strings.Contains(name, ".previous/") }
+			result := slices.DeleteFunc(slices.Clone(again), isCopy)
+			if diff := cmp.Diff(slices.Sorted(slices.Values(append(beside, written...))), result); code != usual || diff != "" {
 				t.Errorf("the second time it exits %d: %s\n%s", code, complaint, diff)
+			}
+			if len(result) == len(again) {
+				t.Error("it has kept no copy of the files without a record")
 			}
 		})
 	}

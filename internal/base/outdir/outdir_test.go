@@ -104,7 +104,17 @@ func TestUnrecordedResultIsKnownByItsMainFile(t *testing.T) {
 	dir := t.TempDir()
 	must(t, put(dir, files{"main.csv": "ours", "map-a.svg": "old", "plots/wait.svg": "old", "plots/mine.svg": "mine"}),
 		write(table, dir, files{"main.csv": "new"}))
-	expect(t, dir, files{"main.csv": "new", "plots/mine.svg": "mine"})
+	want := files{
+		"main.csv": "new", "plots/mine.svg": "mine",
+		".previous/main.csv": "ours", ".previous/map-a.svg": "old", ".previous/plots/wait.svg": "old",
+	}
+	expect(t, dir, want)
+
+	// Only what has no checksum is kept, and never in the place of what was kept before.
+	must(t, write(table, dir, files{"main.csv": "ours, edited"}), os.Remove(filepath.Join(dir, recordFile)),
+		write(table, dir, files{"main.csv": "new"}))
+	want[".previous-2/main.csv"] = "ours, edited"
+	expect(t, dir, want)
 }
 
 func TestVolatileFileIsKnownByItsContent(t *testing.T) {

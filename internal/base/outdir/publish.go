@@ -111,6 +111,10 @@ func (k Kind) replace(dir, draft string, entries []entry) error {
 	if err != nil {
 		return err
 	}
+	err = k.keepUnrecorded(dir, earlier, entries)
+	if err != nil {
+		return err
+	}
 	// If the process is killed among the renames, the record has the files of both results, and the next one replaces
 	// them.
 	both, err := k.withUnrecorded(dir, slices.Concat(record, entries), earlier)
@@ -140,22 +144,6 @@ func (k Kind) replace(dir, draft string, entries []entry) error {
 	}
 	others := slices.DeleteFunc(record, func(e entry) bool { return e.owner == k.Name || isNew[e.name] })
 	return writeRecord(dir, append(others, entries...))
-}
-
-// withUnrecorded adds the files that were only recognized, since their main file is about to be replaced.
-func (k Kind) withUnrecorded(dir string, record []entry, files []string) ([]entry, error) {
-	d := newDirectory(dir)
-	for _, name := range files {
-		if len(d.entriesOf(name)) > 0 {
-			continue
-		}
-		sum, err := sumOf(d.path(name))
-		if err != nil {
-			return nil, disk.Plain(err)
-		}
-		record = append(record, entry{owner: k.Name, name: name, sum: sum})
-	}
-	return record, nil
 }
 
 func move(from, to string) error {

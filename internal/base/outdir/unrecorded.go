@@ -1,0 +1,74 @@
+package outdir
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/picklock-dev/picklock/internal/base/disk"
+)
+
+// keptFolder is hidden, so that no command takes its files for a further result.
+const keptFolder = ".previous"
+
+// keepUnrecorded copies the files that are about to be lost and have no checksum, since the user may have edited them.
+func (k Kind) keepUnrecorded(dir string, earlier []string, entries []entry) error {
+	if k.Volatile {
+		return nil
+	}
+	names := slices.Clone(earlier)
+	for _, e := range entries {
+		names = append(names, e.name)
+	}
+	slices.Sort(names)
+	d := newDirectory(dir)
+	kept := Free(d.path(keptFolder), func(folder string) error {
+		if exists(folder) {
+			return &ConflictError{folder, "exists"}
+		}
+		return nil
+	})
+	for _, name := range slices.Compact(names) {
+		if !exists(d.path(name)) || len(d.entriesOf(name)) > 0 {
+			continue
+		}
+		err := copyFile(d.path(name), filepath.Join(kept, filepath.FromSlash(name)))
+		if err != nil {
+			return disk.Plain(err)
+		}
+	}
+	return nil
+}
+
+func exists(name string) bool {
+	_, err := os.Lstat(name)
+	return err == nil
+}
+
+func copyFile(from, to string) error {
+	content, err := os.ReadFile(from)
+	if err != nil {
+		return err
+	}
+	err = os.MkdirAll(filepath.Dir(to), 0o777)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(to, content, 0o666)
+}
+
+// withUnrecorded adds the files that were only recognized, since their main file is about to be replaced.
+func (k Kind) withUnrecorded(dir string, record []entry, files []string) ([]entry, error) {
+	d := newDirectory(dir)
+	for _, name := range files {
+		if len(d.entriesOf(name)) > 0 {
+			continue
+		}
+		sum, err := sumOf(d.path(name))
+		if err != nil {
+			return nil, disk.Plain(err)
+		}
+		record = append(record, entry{owner: k.Name, name: name, sum: sum})
+	}
+	return record, nil
+}
