@@ -320,6 +320,7 @@ func (r *underway) counts(row *rowRun, place int) bool {
 type rowRun struct {
 	*Row
 	number   int
+	group    int  // it takes turns only with the rows of its group
 	slot     int  // its place within a turn, before its number
 	admitted bool // its seeds are known
 	pace     pace

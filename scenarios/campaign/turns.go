@@ -36,7 +36,8 @@ func (c *Campaign) paceOf(row *rowRun, rows int) pace {
 }
 
 // assignSlots orders the rows within a turn: lock by lock, which spares a worker the change, and then with the most
-// productive scenario first. The rows keep their order in the result.
+// productive scenario first. After the opening the locks run one after the other, because a worker that changes its
+// lock repeats the preliminary runs. The rows keep their order in the result.
 func (r *underway) assignSlots() {
 	if !r.TakeTurns {
 		return
@@ -46,23 +47,26 @@ func (r *underway) assignSlots() {
 		return cmp.Or(lock(a)-lock(b), productiveRank(a.Scenario.Name)-productiveRank(b.Scenario.Name))
 	}) {
 		row.slot = slot
+		if r.Enough == nil && r.Until == nil { // all seeds run, so no lock needs a share
+			row.group = 1 + lock(row)
+		}
 	}
 }
 
 // position is that of a seed in the order in which rows take turns.
-type position struct{ turn, slot, row, place int }
+type position struct{ group, turn, slot, row, place int }
 
 func (row *rowRun) position(place int) position {
 	p := row.pace
 	if p.opens && place == 0 {
-		return position{openingTurn, row.slot, row.number, place}
+		return position{0, openingTurn, row.slot, row.number, place}
 	} else if place < p.ahead {
-		return position{aheadTurn, row.slot, row.number, place}
+		return position{row.group, aheadTurn, row.slot, row.number, place}
 	}
 	fast := max(min(place, p.until)-p.ahead, 0)
-	return position{fast/max(p.perTurn, 1) + place - p.ahead - fast, row.slot, row.number, place}
+	return position{row.group, fast/max(p.perTurn, 1) + place - p.ahead - fast, row.slot, row.number, place}
 }
 
 func (p position) before(other position) bool {
-	return cmp.Or(p.turn-other.turn, p.slot-other.slot, p.row-other.row, p.place-other.place) < 0
+	return cmp.Or(p.group-other.group, p.turn-other.turn, p.slot-other.slot, p.row-other.row, p.place-other.place) < 0
 }
