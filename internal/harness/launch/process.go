@@ -69,7 +69,7 @@ func gateInProcess(r Request, send func(Message)) (err error) {
 }
 
 func startGateProcess(program string) (*gateProcess, error) {
-	c := exec.Command(program)
+	c := exec.Command(program, "-test.run=^$") // by such a flag, some init functions know that they are in a test
 	c.Dir, c.Stderr = testbuild.StartFolder, os.Stderr
 	c.Env = append(c.Environ(), gateVariable+"=1", "GORACE="+os.Getenv("GORACE")+" atexit_sleep_ms=0")
 	calls, err := c.StdinPipe()

@@ -32,6 +32,12 @@ func TestMisnamed(t *testing.T) {
 	New := func(*picklock.Machine) (picklock.Mutex, error) { return picklock.Mutex{}, nil }
 	picklock.Test(t, picklock.Lock{New: New, Strict: []string{"slow"}})
 }`)
+	m.write("config/config.go", `package config
+import ("os"; "strings")
+func init() {
+	if !strings.Contains(strings.Join(os.Args, " "), " -test.") { panic("the settings of production are missing") }
+}`)
+	m.write("config_test.go", "package locks\nimport _ \"locks/config\"")
 	m.expect(map[string]string{
 		"Correct": `habits_test.go:\d+: \d+ seeds of 1 scenario: ` + passes, "Panic": `my words.*::error .*--- FAIL`,
 		"Misnamed": `misnamed_test.go:5: picklock: the Lock's Strict: no warning is named "slow".*--- FAIL`,
