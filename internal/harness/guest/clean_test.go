@@ -3,6 +3,8 @@ package guest
 import (
 	"path/filepath"
 	"slices"
+	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
@@ -99,6 +101,33 @@ exports.lock = (m) => ({ unlock() {}, lock() {
 	})
 	start(t, prepare(t, File{Path: filepath.Join(root, "lock.js"), Shared: []string{"lib"}})).
 		testTwice(t, "job", `^0 \[\] 0 plain\n--`)
+}
+
+// Each compiled copy of the module takes about 2 MB.
+func TestNodeFreesTheESModulesOfFormerRuns(t *testing.T) {
+	text := `import v8 from 'node:v8';
+import vm from 'node:vm';
+export const lock = (m) => ({ unlock() {}, lock() {
+  if (m.key !== 'measure' || m.name !== 'c1') return;
+  v8.setFlagsFromString('--expose-gc');
+  vm.runInNewContext('gc')();
+  console.log(v8.getHeapStatistics().used_heap_size);
+} });
+export const functions = [` + strings.Repeat("() => 0,", 10_000) + "];"
+	s := start(t, prepare(t, File{Path: writeFile(t, "lock.mjs", text)}))
+	heapAfter := func(runs int) int {
+		for range runs {
+			s.run(t, "job", "lock", "", 1)
+		}
+		bytes, err := strconv.Atoi(strings.Join(printed(s.run(t, "measure", "lock", "", 1), "c1"), " "))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return bytes
+	}
+	if before, after := heapAfter(1), heapAfter(8); after-before > 5<<20 {
+		t.Errorf("the heap has grown from %d to %d bytes", before, after)
+	}
 }
 
 func TestPythonWaitsOfZeroLengthYield(t *testing.T) {
