@@ -89,7 +89,7 @@ pip_install() {
 	"$1/bin/pip" install --quiet --disable-pip-version-check "${@:2}"
 }
 
-install_python_linters() { pip_install "$python_linters" ruff==0.17.8 mypy==2.5.0; }
+install_python_linters() { pip_install "$python_linters" ruff==0.17.9 mypy==2.5.0; }
 
 # npm_install DIRECTORY: gives the copy of a directory its packages, which are kept between runs.
 npm_install() {
