@@ -315,7 +315,7 @@ func TestBinaryOlderThanItsSources(t *testing.T) {
 	program := filepath.Join(m.folder, "locks.exe")
 	m.run("go", "test", "-c", "-o", program)
 	command := []string{program, "-test.run=Correct", "-test.short"}
-	m.match(m.run(command...), `^PASS`)
+	m.match(m.run(command...), `(?m)^PASS$`)
 	m.write("later_test.go", "package locks\n\nfunc init() { panic(1) }\n")
 	m.match(m.run(command...), `FAIL.*unknown: .*do not give this test binary`)
 }
