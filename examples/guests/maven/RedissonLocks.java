@@ -15,13 +15,13 @@ public class RedissonLocks {
     static final int LEASE = 30_000; // its default; some scenarios choose another
 
     // Its defects; docs/reference/track-record.md describes each.
-    static final String INTERRUPTED = "an interrupted acquire goes on, and is renewed for ever (RedissonLock.java:190)";
-    static final String STALE_RENEWAL = "the refusal of an earlier hold's renewal ends the next one's (LockTask.java:100)";
-    static final String QUEUED = "a waiter that has gone keeps its place until its wait is over (RedissonFairLock.java:153)";
-    static final String ADDED_TTL = "each re-entry adds a lease, and waiters sleep that long (RedissonWriteLock.java:55)";
-    static final String NOT_PARKED = "a writer's release wakes only waiters that are parked (LockPubSub.java:50)";
-    static final String NOT_TOLD = "a holder is not told when its renewals fail (LockTask.java:82)";
-    static final String CLIENT_TIME = "the client dates a permit (RedissonPermitExpirableSemaphore.java:382)";
+    static final String RECOUNTED = "a re-entry after the key has expired counts from one again (RedissonLock)";
+    static final String STALE_RENEWAL = "the refusal of an earlier hold's renewal ends the next one's (LockTask)";
+    static final String QUEUED = "a waiter that has gone keeps its place until its wait is over (RedissonFairLock)";
+    static final String ADDED_TTL = "each re-entry adds a lease, and waiters sleep that long (RedissonWriteLock)";
+    static final String NOT_PARKED = "a writer's release wakes only waiters that are parked (LockPubSub)";
+    static final String NOT_TOLD = "a holder is not told when its renewals fail (LockTask)";
+    static final String CLIENT_TIME = "the client dates a permit (RedissonPermitExpirableSemaphore)";
 
     private static RedissonClient client; // one for each machine, like every static field
 
@@ -42,7 +42,8 @@ public class RedissonLocks {
     @Options(lease = LEASE, renews = true, reentrant = true, known = {
         @Known(name = "overlap/outlived/no-deadline", seeds = 56, signatures = "unattributed", needs = "a fault",
                 reason = NOT_TOLD),
-        @Known(name = "stuck/leaked/renewed", seeds = 31, reason = INTERRUPTED),
+        @Known(name = "overlap/deleted/inner-release", seeds = 1, signatures = "Unlock: EVAL", needs = "a severe fault",
+                reason = RECOUNTED),
         @Known(name = "overlap/unrenewed/too-late", seeds = 1, reason = STALE_RENEWAL)})
     public static class Watched implements Lock {
         final RLock mutex;
@@ -69,7 +70,8 @@ public class RedissonLocks {
     @Options(lease = LEASE, renews = true, reentrant = true, fair = true, known = {
         @Known(name = "overlap/outlived/no-deadline", seeds = 46, signatures = "unattributed", needs = "a fault",
                 reason = NOT_TOLD),
-        @Known(name = "stuck/leaked/renewed", seeds = 26, reason = INTERRUPTED),
+        @Known(name = "overlap/deleted/inner-release", seeds = 1, signatures = "Unlock: EVAL", needs = "a severe fault",
+                reason = RECOUNTED),
         @Known(name = "stuck/leaked/crash", seeds = 20, reason = QUEUED),
         @Known(name = "stuck/leaked/lost-reply", seeds = 5, reason = QUEUED),
         @Known(name = "stuck/leaked/abandoned", seeds = 3, reason = QUEUED),
@@ -83,14 +85,10 @@ public class RedissonLocks {
     @Options(lease = LEASE, renews = true, reentrant = true, readWrite = true, known = {
         @Known(name = "overlap/outlived/no-deadline", seeds = 75, signatures = "unattributed", needs = "a fault",
                 reason = NOT_TOLD),
-        @Known(name = "stuck/asleep/no-retry", seeds = 31, reason = ADDED_TTL),
-        @Known(name = "stuck/asleep/notified", seeds = 1, reason = NOT_PARKED),
-        @Known(name = "stuck/leaked/renewed", seeds = 35, reason = INTERRUPTED),
-        @Known(name = "stuck/leaked/lost-reply", seeds = 1, reason = INTERRUPTED),
-        @Known(name = "stuck/leaked/failed-release", seeds = 3, reason = INTERRUPTED),
-        @Known(name = "stuck/leaked/release", seeds = 3, reason = INTERRUPTED),
-        @Known(name = "stuck/leaked/abandoned", seeds = 10, reason = INTERRUPTED),
-        @Known(name = "stuck/unknown/pending", seeds = 1, reason = INTERRUPTED),
+        @Known(name = "stuck/asleep/no-retry", seeds = 33, signatures = "Lock", needs = "a fault", reason = ADDED_TTL),
+        @Known(name = "stuck/asleep/notified", seeds = 1, signatures = "Lock", needs = "no fault", reason = NOT_PARKED),
+        @Known(name = "overlap/deleted/inner-release", seeds = 1, signatures = "Unlock: EVAL", needs = "a severe fault",
+                reason = RECOUNTED),
         @Known(name = "overlap/unrenewed/too-late", seeds = 1, reason = STALE_RENEWAL)})
     public static class ReadWrite extends Watched {
         private final RLock shared;

@@ -50,7 +50,7 @@ public class SpringLocks {
     }
 
     @Options(reentrant = true, known = @Known(name = "stuck/asleep/no-retry", seeds = 56,
-            reason = "a timed waiter sleeps through the key's expiry (RedisLockRegistry.java:859)"))
+            reason = "a timed waiter sleeps through the key's expiry (RedisLockRegistry)"))
     public static class Notified extends Polling {
         public Notified(Machine m) {
             super(m, RedisLockType.PUB_SUB_LOCK);
