@@ -20,8 +20,8 @@ func withMaven(t *testing.T, path string) subject {
 
 func TestNettyTimers(t *testing.T) {
 	s := withMaven(t, "testdata/Wheels.java")
-	// A wheel runs a task at the end of the tick in which it is due.
-	s.testTwice(t, "job", `^global 0\nearly 530\nloop 1000\nlate 3010\n--`)
+	// A wheel runs a task at the end of the tick in which it is due. An event loop rounds its wait up to milliseconds.
+	s.testTwice(t, "job", `^global 0\nearly 530\nloop 1001\nlate 3010\n--`)
 	if steps := s.process.steps.Load() / 2; steps > 200 {
 		t.Errorf("%d steps: idle ticks are not skipped", steps)
 	}
