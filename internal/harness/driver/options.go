@@ -3,6 +3,7 @@ package driver
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/jonboulle/clockwork"
@@ -25,6 +26,8 @@ func (tr *trial) readOptions() (o gate.Options, err error) {
 		FewerSeeds: tr.Short, SaveMinor: tr.results.wanted(),
 		Out: tr.outFolder(), FirstSeen: tr.outFolder(), Store: store{tr}, Rerun: tr.rerun, Console: tr,
 	}
+	// A pass from the cache would not say that the last failures are fixed.
+	tr.inputs = append(tr.inputs, filepath.Join(o.Out, gate.FailuresFolder))
 	if o.ShrinkBudget, err = duration("shrink", tr.Options.Shrink, 0, search.ShrinkTimeCap); err != nil {
 		return o, err
 	}

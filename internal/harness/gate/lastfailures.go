@@ -13,8 +13,8 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/textfile"
 )
 
-// failuresFolder is where the failures are kept, in the output directory.
-const failuresFolder = ".last-failures"
+// FailuresFolder is where the failures are kept, in the output directory.
+const FailuresFolder = ".last-failures"
 
 // maxFailureFile is far more than the failures of one lock need.
 const maxFailureFile = 1 << 20
@@ -42,7 +42,7 @@ func openFailures(out, program, lock string) (*failureFile, error) {
 		program = absolute
 	}
 	name := fmt.Sprintf("%08x.json", crc32.ChecksumIEEE([]byte(program+"\n"+lock)))
-	file := &failureFile{lock: lock, path: filepath.Join(out, failuresFolder, name)}
+	file := &failureFile{lock: lock, path: filepath.Join(out, FailuresFolder, name)}
 	if !file.exists() {
 		return file, nil
 	}
