@@ -17,7 +17,8 @@ public class RedissonLocks {
     // Its defects; docs/reference/track-record.md describes each.
     static final String RECOUNTED = "a re-entry after the key has expired counts from one again (RedissonLock)";
     static final String STALE_RENEWAL = "the refusal of an earlier hold's renewal ends the next one's (LockTask)";
-    static final String QUEUED = "a waiter that has gone keeps its place until its wait is over (RedissonFairLock)";
+    static final String LATE_RELEASE = "a delayed release frees the thread's next hold (RedissonFairLock)";
+    static final String UNQUEUED = "a waiter whose clock is behind loses its place, and sleeps on (RedissonFairLock)";
     static final String ADDED_TTL = "each re-entry adds a lease, and waiters sleep that long (RedissonWriteLock)";
     static final String NOT_PARKED = "a writer's release wakes only waiters that are parked (LockPubSub)";
     static final String NOT_TOLD = "a holder is not told when its renewals fail (LockTask)";
@@ -72,9 +73,12 @@ public class RedissonLocks {
                 reason = NOT_TOLD),
         @Known(name = "overlap/deleted/inner-release", seeds = 1, signatures = "Unlock: EVAL", needs = "a severe fault",
                 reason = RECOUNTED),
-        @Known(name = "stuck/leaked/crash", seeds = 20, reason = QUEUED),
-        @Known(name = "stuck/leaked/lost-reply", seeds = 5, reason = QUEUED),
-        @Known(name = "stuck/leaked/abandoned", seeds = 3, reason = QUEUED),
+        @Known(name = "overlap/identity/reused", seeds = 4, signatures = "Unlock: EVAL", needs = "a severe fault",
+                reason = LATE_RELEASE),
+        @Known(name = "stuck/retrying/free-lock", seeds = 9, signatures = "Lock", needs = "a severe fault",
+                reason = UNQUEUED),
+        @Known(name = "stuck/asleep/no-retry", seeds = 1, signatures = "Lock", needs = "a severe fault",
+                reason = UNQUEUED),
         @Known(name = "overlap/unrenewed/too-late", seeds = 1, reason = STALE_RENEWAL)})
     public static class Fair extends Watched {
         public Fair(Machine m) {
