@@ -16,7 +16,6 @@ public class RedissonLocks {
 
     // Its defects; docs/reference/track-record.md describes each.
     static final String RECOUNTED = "a re-entry after the key has expired counts from one again (RedissonLock)";
-    static final String STALE_RENEWAL = "the refusal of an earlier hold's renewal ends the next one's (LockTask)";
     static final String LATE_RELEASE = "a delayed release frees the thread's next hold (RedissonFairLock)";
     static final String UNQUEUED = "a waiter whose clock is behind loses its place, and sleeps on (RedissonFairLock)";
     static final String ADDED_TTL = "each re-entry adds a lease, and waiters sleep that long (RedissonWriteLock)";
@@ -44,8 +43,7 @@ public class RedissonLocks {
         @Known(name = "overlap/outlived/no-deadline", seeds = 56, signatures = "unattributed", needs = "a fault",
                 reason = NOT_TOLD),
         @Known(name = "overlap/deleted/inner-release", seeds = 1, signatures = "Unlock: EVAL", needs = "a severe fault",
-                reason = RECOUNTED),
-        @Known(name = "overlap/unrenewed/too-late", seeds = 1, reason = STALE_RENEWAL)})
+                reason = RECOUNTED)})
     public static class Watched implements Lock {
         final RLock mutex;
 
@@ -78,8 +76,7 @@ public class RedissonLocks {
         @Known(name = "stuck/retrying/free-lock", seeds = 9, signatures = "Lock", needs = "a severe fault",
                 reason = UNQUEUED),
         @Known(name = "stuck/asleep/no-retry", seeds = 1, signatures = "Lock", needs = "a severe fault",
-                reason = UNQUEUED),
-        @Known(name = "overlap/unrenewed/too-late", seeds = 1, reason = STALE_RENEWAL)})
+                reason = UNQUEUED)})
     public static class Fair extends Watched {
         public Fair(Machine m) {
             super(connect(m).getFairLock(m.key()));
@@ -92,8 +89,7 @@ public class RedissonLocks {
         @Known(name = "stuck/asleep/no-retry", seeds = 33, signatures = "Lock", needs = "a fault", reason = ADDED_TTL),
         @Known(name = "stuck/asleep/notified", seeds = 1, signatures = "Lock", needs = "no fault", reason = NOT_PARKED),
         @Known(name = "overlap/deleted/inner-release", seeds = 1, signatures = "Unlock: EVAL", needs = "a severe fault",
-                reason = RECOUNTED),
-        @Known(name = "overlap/unrenewed/too-late", seeds = 1, reason = STALE_RENEWAL)})
+                reason = RECOUNTED)})
     public static class ReadWrite extends Watched {
         private final RLock shared;
 
