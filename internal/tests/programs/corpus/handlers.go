@@ -253,7 +253,11 @@ func (s *shop) fill(ctx context.Context) error {
 		return nil
 	}
 	return s.locked(ctx, "", func() error {
+		granted := time.Now()
 		if s.bug != "does not look again" && !missing() {
+			return nil
+		}
+		if s.bug != "starts late" && time.Since(granted) > jobLease*2/5 {
 			return nil
 		}
 		if err := s.m.Work(ctx); err != nil {

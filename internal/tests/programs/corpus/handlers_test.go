@@ -140,7 +140,7 @@ var handlerRows = []row{
 	},
 	{design: invoiceHandler, step: "winner/store-swap/overtaken", excused: true},
 	{
-		design: fillHandler, label: "overtaken", step: "winner/GET#2/thread-overtakes", excused: true,
+		design: fillHandler, bug: "starts late", label: "overtaken", step: "winner/GET#2/thread-overtakes", excused: true,
 		limitation: "no-loss-signal",
 	},
 	{design: fillHandler, label: "reset", step: "winner/work/server-restart", excused: true},

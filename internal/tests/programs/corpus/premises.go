@@ -136,18 +136,18 @@ func (r *reaper) compareRanks(ctx context.Context) error {
 			rank = -time.Now().UnixMicro()
 		}
 		r.db.Set(ctx, own, rank, jobLease)
-		if time.Since(born) > jobLease && r.isLeast(ctx, rank) {
+		if time.Since(born) > jobLease && r.isLeast(ctx, own, rank) {
 			_ = r.m.Duty(ctx)
 		}
 	}
 	return nil
 }
 
-func (r *reaper) isLeast(ctx context.Context, rank int64) bool {
+func (r *reaper) isLeast(ctx context.Context, own string, rank int64) bool {
 	members, err := r.db.Keys(ctx, "member:*").Result()
 	return err == nil && !slices.ContainsFunc(members, func(member string) bool {
 		other, err := r.db.Get(ctx, member).Int64()
-		return err != nil && err != redis.Nil || err == nil && other < rank
+		return err != nil && err != redis.Nil || err == nil && (other < rank || other == rank && member < own)
 	})
 }
 
