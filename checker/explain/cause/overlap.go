@@ -137,7 +137,8 @@ func (a *analysis) overlapInRecovery() []Clause {
 	for _, r := range holders {
 		a.grants = append(a.grants, a.Grant(a.Op(r), r.Time, inner.at, inner.at))
 	}
-	clauses := inner.breach(a.Breach(a.grants, inner.at))
+	inner.grants = a.grants
+	clauses := inner.first(inner.separateKeys, func() []Clause { return inner.breach(a.Breach(a.grants, inner.at)) })
 	a.clock = inner.clock
 	return clauses
 }

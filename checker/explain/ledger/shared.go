@@ -190,16 +190,19 @@ func (o overlap) displaced(grants []*Grant) Breach {
 
 // admitted finds an acquire that succeeded although the members or nodes of all other holders were in place.
 func (o overlap) admitted(grants []*Grant) Breach {
+	if o.Log.Servers > 1 || slices.ContainsFunc(grants, func(g *Grant) bool { return len(g.Writes) != 1 }) {
+		return Breach{}
+	}
+	// The last to write had all the others before it, even if its call returned sooner.
+	grants = slices.SortedStableFunc(slices.Values(grants), func(x, y *Grant) int {
+		return x.Writes[0].By.Number - y.Writes[0].By.Number
+	})
 	last, others := grants[len(grants)-1], grants[:len(grants)-1]
-	if last.Last == nil || o.Log.Servers > 1 || len(last.Writes) != 1 {
+	if last.Last == nil {
 		return Breach{}
 	}
 	for _, g := range others {
-		if len(g.Writes) != 1 {
-			return Breach{}
-		}
-		w := g.Writes[0]
-		if w.NewMember() == "" && !w.Value.Ephemeral || o.undone(w) != nil || w.By.Number > last.Writes[0].By.Number {
+		if w := g.Writes[0]; w.NewMember() == "" && !w.Value.Ephemeral || o.undone(w) != nil {
 			return Breach{}
 		}
 	}

@@ -106,7 +106,7 @@ var reports = []report{
 		url:       "https://github.com/ionelmc/python-redis-lock/pull/18",
 		mechanism: "with renewal, the key and the wait get no expiry",
 		name:      "zeroExpiry", port: zeroExpiry,
-		found: "stuck/leaked/no-ttl",
+		found: "stuck/asleep/no-retry",
 	},
 	{
 		url:       "https://github.com/wolph/portalocker/issues/144",
