@@ -105,9 +105,22 @@ func TestReplacementCostsOneWaitForAllLockers(t *testing.T) {
 	})
 }
 
+// A node that restarts and takes its slots back is both new and promoted.
+func TestNewProcessDoesNotRepeatTheWaitForAReplacement(t *testing.T) {
+	inEachMode(t, func(t *testing.T, e *eventfulLink) {
+		locks, _ := e.process()
+		wantWait(t, locks, "job", 0)
+		time.Sleep(time.Minute)
+		e.restart()
+		e.promote()
+		wantWait(t, locks, "job", defaultLease)
+		succeed(t, e.tryOnce("other"))
+	})
+}
+
 // Each server still has its own record when the address returns to it.
 func TestAddressThatMovesBackAndForth(t *testing.T) {
-	withEventfulLink(t, func(t *testing.T, e *eventfulLink) {
+	inEachMode(t, func(t *testing.T, e *eventfulLink) {
 		present, other := e, e.sibling()
 		locks := e.processBehind(func(string) *eventfulLink { return present })
 		wantWait(t, locks, "job", 0)
@@ -137,7 +150,7 @@ func TestAnotherShardIsNoReplacement(t *testing.T) {
 }
 
 func TestLockersThatKnewDifferentServersShareOneWait(t *testing.T) {
-	withEventfulLink(t, func(t *testing.T, e *eventfulLink) {
+	inEachMode(t, func(t *testing.T, e *eventfulLink) {
 		var lockers [2]*Locker
 		for i := range lockers {
 			lockers[i], _ = e.process()

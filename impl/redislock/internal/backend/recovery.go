@@ -130,17 +130,17 @@ func (c *claim) eventRefusal(ctx context.Context, r report) (time.Duration, erro
 	if err != nil {
 		return 0, err
 	}
-	keys, server := []string{c.Prefix + recoverySuffix}, r.detail
-	former, found := c.servers.replacedBy(r.process())
-	if former != "" {
-		server += " after " + former
+	keys, arguments := []string{c.Prefix + recoverySuffix}, []string{r.detail, r.evictions(), goredis.Millis(c.Lease)}
+	replaced, found := c.servers.replacedBy(r.process())
+	if !replaced.IsZero() {
+		arguments = append(arguments, goredis.Millis(c.runtime.Since(replaced)))
 	}
 	n, err := call(ctx, c.Backend, func(ctx context.Context) ([]int64, error) {
 		defer slot.release()
-		return c.scripts.recovery.Numbers(ctx, c.redis, 3, keys, server, r.evictions(), goredis.Millis(c.Lease))
+		return c.scripts.recovery.Numbers(ctx, c.redis, 3, keys, arguments...)
 	}, nil)
-	if err != nil && former != "" && c.hasOutlastedLease(found) { // an ACL may forbid the hash too
-		c.servers.markSafe(r.process(), "", former)
+	if err != nil && !replaced.IsZero() && c.hasOutlastedLease(found) { // an ACL may forbid the hash too
+		c.servers.markSafe(r.process(), "", replaced)
 		return 0, nil
 	}
 	if err != nil {
@@ -149,7 +149,7 @@ func (c *claim) eventRefusal(ctx context.Context, r report) (time.Duration, erro
 	left, evicting := time.Duration(n[0])*time.Millisecond, n[1] == 1
 	switch {
 	case left <= 0:
-		c.servers.markSafe(r.process(), r.state, former)
+		c.servers.markSafe(r.process(), r.state, replaced)
 		return 0, nil
 	case r.evictions() == "0":
 		c.logWait("free locks wait for one lease, because Redis has started, been promoted or replaced", left)

@@ -162,6 +162,9 @@ return reply(0)
 // KEYS[1] is a hash without a TTL, so that an old event costs no second wait. Each server has an entry "evictions seen
 // first": when that count was first seen, and the same for the first count of the present series, or 0. The hash starts
 // over after 1,000 servers. If it is lost, the wait only begins again.
+//
+// ARGV[4] is given if the server has replaced a process, and is the time for which the Locker has known that one. The
+// wait then begins again, under the rule of replacementScript. The entry "SERVER replaced" says when it last did.
 const recoveryScript = `
 local key, server, evicted, lease = KEYS[1], ARGV[1], ARGV[2], tonumber(ARGV[3])
 local time = redis.call('TIME')
@@ -175,6 +178,13 @@ end
 local known, seen, first = string.match(entry or '', '^(%d+) (%d+) (%d+)$')
 seen, first = tonumber(seen or 0), tonumber(first or 0)
 local begun = known ~= evicted or seen > now
+if ARGV[4] then
+  local replaced = tonumber(redis.call('HGET', key, server .. ' replaced') or 0)
+  if replaced < now - ARGV[4] or replaced > now then
+    redis.call('HSET', key, server .. ' replaced', string.format('%.0f', now))
+    begun, first = true, 0
+  end
+end
 if begun then seen = now end
 if begun and first == 0 and evicted ~= '0' then first = now end
 local left = seen + lease - now

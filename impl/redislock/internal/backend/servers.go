@@ -31,7 +31,9 @@ type knownServer struct {
 	key      string // a lock key that it has served
 	address  string // see nodeOf
 	met      time.Time
-	replaced string // the process that a server without a record has replaced, until that wait is over
+	// replaced is when the Locker met the process that a server without a record has replaced. It is zero once that wait
+	// is over, or if there was none.
+	replaced time.Time
 }
 
 // knownServers is what a Locker knows about its servers.
@@ -75,20 +77,20 @@ func (k *knownServers) add(s knownServer, replaced []string) {
 	k.all = slices.DeleteFunc(k.all, func(old knownServer) bool { return slices.Contains(replaced, old.process) })
 	if entry := k.findLocked(s.process); entry == nil {
 		k.all = append(k.all[max(len(k.all)+1-maxKnownServers, 0):], s)
-	} else if s.replaced != "" {
+	} else if !s.replaced.IsZero() {
 		*entry = s
-	} else if s.state != "" && entry.replaced == "" {
+	} else if s.state != "" && entry.replaced.IsZero() {
 		entry.state, entry.recorded = s.state, s.recorded
 	}
 	k.formatLocked()
 }
 
-// markSafe lists the state of a server without a record, after a wait that has covered the replacement of former.
-func (k *knownServers) markSafe(process, state, former string) {
+// markSafe lists the state of a server without a record, after a wait that has covered a replacement, if any.
+func (k *knownServers) markSafe(process, state string, replaced time.Time) {
 	k.mutex.Lock()
 	defer k.mutex.Unlock()
-	if entry := k.findLocked(process); entry != nil && entry.replaced == former {
-		entry.state, entry.replaced = state, ""
+	if entry := k.findLocked(process); entry != nil && entry.replaced.Equal(replaced) {
+		entry.state, entry.replaced = state, time.Time{}
 		k.formatLocked()
 	}
 }
@@ -104,7 +106,7 @@ func (k *knownServers) formatLocked() {
 	text := []byte(k.lease)
 	for _, s := range k.all {
 		text = append(text, " "+s.process...)
-		if s.replaced != "" {
+		if !s.replaced.IsZero() {
 			text = append(text, '!')
 		}
 		text = append(text, " "+s.state...)
@@ -112,14 +114,14 @@ func (k *knownServers) formatLocked() {
 	k.text = string(text) + " "
 }
 
-// replacedBy returns the process that another has replaced, and when the Locker found that.
-func (k *knownServers) replacedBy(process string) (former string, found time.Time) {
+// replacedBy returns when the Locker met the process that another has replaced, and when it found that replacement.
+func (k *knownServers) replacedBy(process string) (replaced, found time.Time) {
 	k.mutex.Lock()
 	defer k.mutex.Unlock()
 	if entry := k.findLocked(process); entry != nil {
 		return entry.replaced, entry.met
 	}
-	return "", found
+	return replaced, found
 }
 
 // firstMet returns when the Locker first tried to meet an unknown server. It remembers only the latest such server.
@@ -183,12 +185,13 @@ func (c *claim) meetServer(ctx context.Context, r report) error {
 		if err != nil {
 			return err
 		}
-		if successor == s.process {
-			replaced = append(replaced, other.process)
+		if successor != s.process {
+			continue
 		}
-	}
-	if len(replaced) > 0 && !s.recorded {
-		s.replaced = replaced[0]
+		replaced = append(replaced, other.process)
+		if !s.recorded {
+			s.replaced = other.met // the newest comes last
+		}
 	}
 	c.servers.add(s, replaced)
 	return nil
