@@ -51,7 +51,13 @@ func (u unrelatedData) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
 		}
 		_ = next(ctx, redis.NewCmd(ctx, "set", "seen:"+u.machine, 1, "px", jobLease.Milliseconds()))
 		err := next(ctx, cmd)
-		_ = next(ctx, redis.NewCmd(ctx, "get", "settings"))
+		// A job that waited a lease for this reply would really lose its lock before the work.
+		read := make(chan error, 1)
+		go func() { read <- next(ctx, redis.NewCmd(ctx, "get", "settings")) }()
+		select {
+		case <-read:
+		case <-time.After(jobLease / 10):
+		}
 		return err
 	}
 }
