@@ -134,7 +134,10 @@ func (s *shop) order(ctx context.Context) error {
 	}
 	return s.locked(ctx, lock, func() error {
 		if s.bug == "keeps the key for ever" {
-			s.db.Persist(ctx, jobKey+lock)
+			kept, err := s.db.Persist(ctx, jobKey+lock).Result()
+			if !kept {
+				return err
+			}
 		}
 		if s.bug != "does not look again" && !open() {
 			return nil

@@ -165,8 +165,12 @@ func (b *billing) marking(ctx context.Context) error {
 		return err
 	}
 	defer b.release(ctx, owner)
+	granted := time.Now()
 	if done, err := b.db.Exists(ctx, "done").Result(); err != nil || done > 0 {
 		return err
+	}
+	if time.Since(granted) > jobLease/10 { // the work would outlast the lease
+		return context.DeadlineExceeded
 	}
 	err, period := b.m.Work(ctx), 6*jobLease
 	if b.bug == "marks for good" {

@@ -82,8 +82,12 @@ func (b *billing) nightly(ctx context.Context) error {
 		return nil
 	}
 	defer b.release(ctx, owner)
+	granted := time.Now()
 	if b.bug != "does not look again" && !due() {
 		return nil
+	}
+	if time.Since(granted) > jobLease/10 { // the work would outlast the lease
+		return context.DeadlineExceeded
 	}
 	if err := b.m.Work(ctx); err != nil || b.bug == "does not mark" {
 		return err
