@@ -32,7 +32,9 @@ func handlerDesign(name string, handle func(*shop, context.Context) error, decla
 	return &design{name: name, quiet: true, function: func(bug, name string) (impl.Entry, error) {
 		job := picklock.Job{Lease: jobLease, Longest: jobLease / 10, Concurrent: true, Invariant: uniqueInvoices}
 		job.New = func(m *picklock.Machine) (func(context.Context) error, error) {
-			s := &shop{m: m, db: variant.client(m), store: m.Store(), bug: bug}
+			// The default timeout at a lease of 1 s. It has to scale, or a request could never outlast the lease.
+			db := variant.client(m, func(o *redis.Options) { o.ReadTimeout = 5 * jobLease })
+			s := &shop{m: m, db: db, store: m.Store(), bug: bug}
 			return func(ctx context.Context) error { return handle(s, ctx) }, nil
 		}
 		if declare != nil {
