@@ -47,7 +47,7 @@ var stepRows = []row{
 		defect: "overlap/deleted/background", blames: "startingJob.func1.1",
 	},
 	{
-		design: watchedJob, bug: "asserts its hold", step: "renewer/steps.go:108/work-ends",
+		design: watchedJob, bug: "asserts its hold", step: "renewer/steps.go:112/work-ends",
 		defect: "code/panic/other", blames: "billing.watched.func1",
 	},
 	{design: watchedJob, bug: "works on", step: "renewer/work/pause", warning: scenarios.IgnoredLoss, limitation: "pause"},
