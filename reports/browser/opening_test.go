@@ -80,7 +80,8 @@ func TestStepShowsSource(t *testing.T) {
 	run, dir := deadRecord(t), t.TempDir()
 	const line = `del("</pre><b>job")`
 	put(t, dir, "lock.go", "before()\n"+line+"\nafter()\n")
-	run.run.Story.Steps[0].Source = story.Source{File: filepath.Join(dir, "lock.go"), Line: 2, Function: "Unlock"}
+	const builtIn = "github.com/picklock-dev/picklock/impl/redislock.Unlock" // a user's line has none around it
+	run.run.Story.Steps[0].Source = story.Source{File: filepath.Join(dir, "lock.go"), Line: 2, Function: builtIn}
 	run.run.Story.Steps[1].Source = story.Source{File: filepath.Join(dir, "gone.go"), Line: 2}
 	s := showSample(t, run, 1440, 900)
 	visible := func() string { return eval[string](s.browser, `document.querySelector("#steps").innerText`) }

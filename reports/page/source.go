@@ -10,22 +10,29 @@ import (
 )
 
 const (
-	contextLines  = 3 // before and after the cited line
+	contextLines  = 3 // before and after the cited line of a built-in lock
 	largestSource = 4 << 20
 	longestLine   = 240
 )
 
-// snippet returns a source location with its surrounding lines, or nil for the zero location. The page is shared, so
-// it gets the file's base name and not its path.
+// builtIn begins the names of the functions of built-in locks.
+const builtIn = "github.com/picklock-dev/picklock/impl/"
+
+// snippet returns a source location with its text, or nil for the zero location. The page is shared, so it gets the
+// file's base name and not its path, and none of a user's other lines, which can have a password.
 func snippet(at story.Source) *spacetime.Source {
 	if at.File == "" {
 		return nil
 	}
 	s := &spacetime.Source{Place: at.String(), Line: at.Line}
 	s.Function = at.Function[strings.LastIndexByte(at.Function, '/')+1:]
+	around := 0
+	if strings.HasPrefix(at.Function, builtIn) {
+		around = contextLines
+	}
 	if lines := readLines(at.File); at.Line >= 1 && at.Line <= len(lines) {
-		s.First = max(at.Line-contextLines, 1)
-		s.Lines = dedent(lines[s.First-1 : min(at.Line+contextLines, len(lines))])
+		s.First = max(at.Line-around, 1)
+		s.Lines = dedent(lines[s.First-1 : min(at.Line+around, len(lines))])
 	}
 	return s
 }

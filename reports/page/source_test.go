@@ -21,9 +21,16 @@ func TestSnippet(t *testing.T) {
 		for line, want := range map[int][]string{
 			1: {"func f() {", "  a", "", "    b"}, 5: {"a", "", "  b", "c"}, 0: nil, 6: nil,
 		} {
-			if got := snippet(story.Source{File: name, Line: line}); !slices.Equal(got.Lines, want) {
+			got := snippet(story.Source{File: name, Line: line, Function: builtIn + "redislock.(*getset).Lock"})
+			if !slices.Equal(got.Lines, want) {
 				t.Errorf("%q, line %d: got %q, want %q", saved, line, got.Lines, want)
 			}
+		}
+	}
+	for _, function := range []string{"example.com/mine/impl/lock.Lock", "run", ""} {
+		got := snippet(story.Source{File: name, Line: 4, Function: function})
+		if got.First != 4 || !slices.Equal(got.Lines, []string{"b"}) {
+			t.Errorf("a user's function %q gives %+v, want only the cited line", function, got)
 		}
 	}
 	if got := snippet(story.Source{File: filepath.Join(name, "gone.go"), Line: 3}); got.Place != "gone.go:3" {
