@@ -14,9 +14,10 @@ var runPlots = []string{
 	"holders", "sequence", "wait", "handoff", "fairness", "queue", "latency", "outcomes", "clock", "overlap",
 }
 
-var runKind = outdir.Kind{Name: outdir.RunKind, Files: runFiles(), Recognize: recognizeRun}
+var runKind = outdir.Kind{Name: outdir.RunKind, Files: RunFiles(), Recognize: recognizeRun}
 
-func runFiles() []string {
+// RunFiles are all that the directory of a run can have.
+func RunFiles() []string {
 	files := []string{
 		replayFile, historyFile, traceFile, verdictFile, storyFile, scenarioFile, scriptFile, pageFile, diagramFile,
 		sequenceFile, searchFile, outputFile, path.Join(plotsFolder, "plots.txt"),

@@ -28,8 +28,12 @@ var resultKind = outdir.Kind{
 func (r *reporter) outFolder(cmd *cobra.Command) (string, error) {
 	out, err := cli.FreeFolder(cmd, cli.OutputFolder, func(out string) error {
 		err := r.claim(cmd, out)
+		conflict, _ := errors.AsType[*outdir.ConflictError](err)
 		if out == cli.OutputFolder {
-			r.conflict, _ = errors.AsType[*outdir.ConflictError](err)
+			r.conflict = conflict
+		}
+		if conflict == nil || conflict.IsInUse() {
+			r.home = cmp.Or(r.home, out)
 		}
 		return err
 	})
@@ -63,7 +67,7 @@ func readResult(dir string) (*ci.Campaign, error) {
 func (r *reporter) clearCampaign(errOut io.Writer) error {
 	dir := r.shard.Folder(r.out)
 	result, err := readResult(dir)
-	isFinished := err == nil && result.Complete && result.OutOfBudget() == 0
+	isFinished := err == nil && (result.Stopped || result.Complete && result.OutOfBudget() == 0)
 	journal, err := campaign.ReadJournal(dir)
 	if errors.Is(err, campaign.ErrNoJournal) || err == nil && (isFinished || journal.Seeds() == 0) {
 		return resultKind.Remove(dir)

@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/internal/base/disk"
@@ -56,6 +58,7 @@ func (r *reporter) runGate(cmd *cobra.Command, o gate.Options) error {
 		return cli.Internal(err)
 	}
 	report, printed := result.Campaign(), false
+	report.Stopped = !report.Complete && cmd.Context().Err() == nil && slices.ContainsFunc(result.Rows, hasError)
 	err = ci.Write(cmd.OutOrStdout(), r.formats, report, func(out io.Writer) {
 		printed = true
 		r.writeText(cmd.Context(), &paragraphs{out: out}, &result, report)
@@ -77,6 +80,11 @@ func (r *reporter) runGate(cmd *cobra.Command, o gate.Options) error {
 	return cli.Exit(report.ExitCode)
 }
 
+// hasError reports whether a row has an error that a resumed campaign would keep.
+func hasError(row *campaign.Row) bool {
+	return row.Failures.Seeds+row.CutShort.Seeds > 0 || row.Shows(string(checker.LockCode))
+}
+
 // keepResult writes the result to the folder of the campaign, and brings the index up to date if asked to.
 func (r *reporter) keepResult(result *ci.Campaign, indexed bool) error {
 	err := resultKind.WriteFiles(r.shard.Folder(r.out), disk.File{
@@ -94,6 +102,9 @@ func (r *reporter) keepResult(result *ci.Campaign, indexed bool) error {
 // tellFailedTests writes the machine-readable result of a package whose failed tests have left no lock to run.
 func (r *reporter) tellFailedTests(cmd *cobra.Command, exitCode int) error {
 	if err := r.readFormats(); err != nil {
+		return err
+	}
+	if err := r.checkOutputs(cmp.Or(cmd.Flag("out").Value.String(), cli.OutputFolder)); err != nil {
 		return err
 	}
 	s := summary.Summary{Besides: r.in.FailedTests()}

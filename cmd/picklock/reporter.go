@@ -16,6 +16,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/outdir"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/harness/gate"
 	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -39,7 +40,8 @@ type reporter struct {
 	keeping      string
 	resume       bool
 	out          string                // output directory
-	conflict     *outdir.ConflictError // why that is not the usual one
+	home         string                // the same, unless another campaign is running in this one
+	conflict     *outdir.ConflictError // why out is not the usual one
 	shrinkBudget time.Duration
 	failOn       severity.Level
 }
@@ -84,6 +86,9 @@ func (r *reporter) read(cmd *cobra.Command) (err error) {
 	if err := r.readRecords(cmd); err != nil {
 		return err
 	}
+	if err := r.checkOutputs(r.out); err != nil {
+		return err
+	}
 	if r.newBaseline != "" && !r.shard.Whole() {
 		return cli.Usage(`--write-baseline needs all shards: give it to "picklock merge"`)
 	}
@@ -99,6 +104,16 @@ func (r *reporter) read(cmd *cobra.Command) (err error) {
 		r.baseline, err = campaign.ReadBaselineFor(r.in.Locks, r.baselineFile)
 	}
 	return err
+}
+
+// checkOutputs refuses an output that would replace another.
+func (r *reporter) checkOutputs(out string) error {
+	outputs := ci.Outputs("--result-format", r.formats)
+	outputs = append(outputs, disk.Output{Option: "--write-baseline", Path: r.newBaseline})
+	if r.recording && r.in.Pkg != nil {
+		outputs = append(outputs, disk.Output{Option: "--record", Path: r.in.Pkg.RecordFile()})
+	}
+	return gate.CheckOutputs(out, outputs...)
 }
 
 // checkNewBaseline lets --write-baseline replace the baseline that was read, and no other input.

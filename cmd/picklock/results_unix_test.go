@@ -19,8 +19,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/realserver"
+	"github.com/picklock-dev/picklock/internal/harness/gate"
 )
 
 // writer is a quick command line that writes files. It runs in a copy of the directory that writerInputs makes.
@@ -215,6 +217,51 @@ func TestWritersLoseNothing(t *testing.T) {
 	}
 }
 
+func TestOutputsDoNotCollide(t *testing.T) {
+	dir := t.TempDir()
+	write(t, filepath.Join(dir, "h.jsonl"), read(t, "testdata/run/history.jsonl"))
+	before := contents(t, dir)
+	const run = "run dead-record --impl redis/setnx-px --seeds 1 --out o "
+	for line, want := range map[string]string{
+		"check h.jsonl --trim t --page ./t":                                "--trim and --page both write ./t",
+		run + "--write-baseline b.yaml --result-format json=b.yaml":        "json and --write-baseline both write b.yaml",
+		run + "--result-format json=r,junit=./r":                           "both write ./r",
+		run + "--result-format json=o/campaign/results.jsonl":              "picklock itself writes",
+		run + "--write-baseline o/index.html":                              "picklock itself writes",
+		run + "--result-format json=o/dead-record/x/seed-1/verdict.json":   "picklock itself writes",
+		"merge o --result-format json=picklock-out/campaign/./result.json": "picklock itself writes",
+	} {
+		said, code := finish(t, processIn(t, dir, line))
+		if code != cli.ExitUsage || !strings.Contains(said, want) || !maps.Equal(before, contents(t, dir)) {
+			t.Errorf("%s exits %d: %s", line, code, said)
+		}
+	}
+}
+
+// The list of a gate's own files is kept by hand.
+func TestEveryFileOfACampaignIsReserved(t *testing.T) {
+	long.ForChange(t)
+	dir := t.TempDir()
+	for _, more := range []string{"--seeds next --budget 1ns", "--seeds 5-6 --shard 1/2", "--seeds 5-5 --shrink-budget 1s"} {
+		finish(t, processIn(t, dir, "run dead-on-arrival --impl redis/getset-classic --jobs 1 "+more))
+	}
+	out := filepath.Join(dir, cli.OutputFolder)
+	written := listing(t, out)
+	delete(written, cli.LatestLink) // it is a directory by now, and is refused as one
+	if len(written) < 20 {
+		t.Errorf("the campaigns have written only %v", written)
+	}
+	for name := range written {
+		if gate.CheckOutputs(out, disk.Output{Path: filepath.Join(out, name)}) == nil {
+			t.Errorf("an option can name %s", name)
+		}
+	}
+	err := gate.CheckOutputs(out, disk.Output{Path: filepath.Join(out, "campaign", "junit.xml")})
+	if err != nil {
+		t.Error(err)
+	}
+}
+
 func TestResultNamedAfterItsScenarioIsNoInput(t *testing.T) {
 	long.ForChange(t)
 	dir := t.TempDir()
@@ -272,6 +319,8 @@ func TestUnseenCampaignEnds(t *testing.T) {
 func TestRunningCampaignOwnsItsResult(t *testing.T) {
 	long.ForChange(t)
 	dir := t.TempDir()
+	plant(t, dir, "picklock-out/last-seed")
+	write(t, filepath.Join(dir, "picklock-out/last-seed"), "7000\n")
 	owner := processIn(t, dir, endlessRun+" --shard 1/2")
 	err := owner.Start()
 	if err != nil {
@@ -291,6 +340,8 @@ func TestRunningCampaignOwnsItsResult(t *testing.T) {
 	const inUse = "picklock-out/campaign/shard-1-of-2 is in use by another picklock command"
 	check("--shard 1/2", 0, inUse+", so this goes to picklock-out-2")
 	check("--shard 1/2 --out picklock-out", cli.ExitUsage, inUse)
+	check("--shard 1/2 --seeds next --budget 1ns", cli.ExitNothingRan, "the next seeds are 7001-8000")
+	check("--shard 2/2 --seeds next --budget 1ns", cli.ExitNothingRan, "the next seeds are 8001-9000")
 	check("--shard 1/2 --resume", cli.ExitUsage, inUse)
 	check("--shard 2/2 --out picklock-out", 0, "shard 2/2")
 	_, _ = owner.Process.Kill(), owner.Wait()
@@ -321,6 +372,32 @@ func TestFullDisk(t *testing.T) {
 		if left := listing(t, dir); c.blocks == "0" && len(left) > 0 {
 			t.Errorf("%s leaves %v", c.line, left)
 		}
+	}
+}
+
+func TestCopyIsWholeOrAbsent(t *testing.T) {
+	long.ForChange(t)
+	dir := t.TempDir()
+	write(t, filepath.Join(dir, "h.jsonl"), read(t, "testdata/run/history.jsonl"))
+	plot := func(blocks string) (said string, code int) {
+		process := exec.CommandContext(t.Context(), "sh", "-c",
+			"ulimit -f "+blocks+"; exec picklock plot h.jsonl --kind holders --out .")
+		process.Dir = dir
+		return finish(t, process)
+	}
+	plot("unlimited")
+	figure := filepath.Join(dir, "holders.svg")
+	edited := read(t, figure) + strings.Repeat("<!-- mine -->", 400_000)
+	write(t, figure, edited)
+	_ = os.Remove(filepath.Join(dir, ".sha256"))
+	before := contents(t, dir)
+	said, code := plot("4000")
+	if code != cli.ExitInternal || !strings.Contains(said, "copying") || !maps.Equal(before, contents(t, dir)) {
+		t.Errorf("with a full disk it exits %d, and leaves %v: %s", code, listing(t, dir), said)
+	}
+	said, _ = plot("unlimited")
+	if !strings.Contains(said, "copied to .previous\n") || read(t, filepath.Join(dir, ".previous/holders.svg")) != edited {
+		t.Errorf("the copy is not whole, or not named: %s", said)
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/base/outdir"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -131,7 +132,9 @@ const (
 
 // nextSeeds takes seeds that no run with --seeds next has had, and says which, so that they can be run again.
 func (r *runCommand) nextSeeds(errOut io.Writer) (scenarios.Seeds, error) {
-	file := filepath.Join(r.out, lastSeedFile)
+	unlock := outdir.Lock(r.home) // campaigns that run side by side share the file
+	defer unlock()
+	file := filepath.Join(r.home, lastSeedFile)
 	last := uint64(0)
 	text, err := os.ReadFile(file)
 	if err == nil {

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/outdir"
@@ -31,14 +30,11 @@ func (r *reporter) writeText(ctx context.Context, out io.Writer, found *gate.Res
 	r.writeCounterexamples(out, found)
 	r.writeCampaign(ctx, out, found, result)
 	r.writeRanking(out, found)
-	hasError := func(row *campaign.Row) bool {
-		return row.Failures.Seeds+row.CutShort.Seeds > 0 || row.Shows(string(checker.LockCode))
-	}
 	switch {
 	case result.Complete:
 		writeConditions(out, found)
 		fmt.Fprintln(out, result.Closing()) // scripts read the last line
-	case ctx.Err() == nil && slices.ContainsFunc(found.Rows, hasError): // a resumed campaign would keep the error
+	case result.Stopped:
 		fmt.Fprintf(out, "stopped after %d of %s; correct the error above, and run again\n", result.Seeds,
 			quantity.Plural(result.AllSeeds, "seed"))
 	default:

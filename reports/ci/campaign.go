@@ -21,7 +21,8 @@ type Campaign struct {
 	Version string `json:"version"` // of the program
 	// Complete says that the campaign has come to its end, if only by its budget.
 	Complete bool   `json:"complete"`
-	Shard    string `json:"shard,omitempty"` // such as 2/4
+	Stopped  bool   `json:"stopped,omitempty"` // early, by an error that has to be corrected first
+	Shard    string `json:"shard,omitempty"`   // such as 2/4
 	Result   string `json:"result"`
 	ExitCode int    `json:"exit_code"`
 	Seeds    int    `json:"seeds"`     // run, over all rows

@@ -22,6 +22,8 @@ const (
 	sarifFormat  = "sarif"
 )
 
+const stepSummaryVariable = "GITHUB_STEP_SUMMARY"
+
 // Formats lists the names of the formats, the one for people first.
 func Formats() []string {
 	return []string{textFormat, jsonFormat, junitFormat, githubFormat, sarifFormat}
@@ -52,6 +54,18 @@ func ParseFormats(words []string) ([]Format, error) {
 		return nil, fmt.Errorf("%s would be mixed with other formats on standard output; write %s=FILE", document, document)
 	}
 	return formats, nil
+}
+
+// Outputs are the files of some formats. option is that which has named them.
+func Outputs(option string, formats []Format) (outputs []disk.Output) {
+	for _, f := range formats {
+		file := f.file
+		if file == "" && f.name == githubFormat {
+			file = os.Getenv(stepSummaryVariable)
+		}
+		outputs = append(outputs, disk.Output{Option: option + " " + f.name, Path: file})
+	}
+	return outputs
 }
 
 // fillsOutput reports whether the format is a document on standard output, which nothing else may share.
@@ -118,7 +132,7 @@ func (f Format) write(out io.Writer, c *Campaign, text func(io.Writer)) error {
 
 // addSummary adds to the summary of the step, where GitHub names a file for it.
 func addSummary(c *Campaign) error {
-	name := os.Getenv("GITHUB_STEP_SUMMARY")
+	name := os.Getenv(stepSummaryVariable)
 	if name == "" {
 		return nil
 	}

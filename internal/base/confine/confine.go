@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+
+	"github.com/picklock-dev/picklock/internal/base/disk"
 )
 
 // Policy allows no connection, and changes only to some files.
@@ -27,7 +29,7 @@ func NewPolicy(writable []string, refused func(Access)) *Policy {
 	p := &Policy{refused: refused}
 	for _, path := range writable {
 		if absolute, err := filepath.Abs(path); err == nil && path != "" {
-			p.writable = append(p.writable, resolve(absolute, true))
+			p.writable = append(p.writable, disk.Resolve(absolute, true))
 		}
 	}
 	return p
@@ -91,26 +93,4 @@ func (g *Guard) Close() {
 	if g.listener.Close() == nil {
 		close(g.closed)
 	}
-}
-
-// maxLinks is how many symbolic links Linux follows in a path.
-const maxLinks = 40
-
-// resolve removes the symbolic links from an absolute path that need not exist. follow includes its last element.
-func resolve(path string, follow bool) string {
-	resolved, rest := "/", strings.Split(path, "/")
-	for links := 0; len(rest) > 0; {
-		next := filepath.Join(resolved, rest[0])
-		rest = rest[1:]
-		target, err := os.Readlink(next)
-		if err != nil || links == maxLinks || len(rest) == 0 && !follow {
-			resolved = next
-			continue
-		}
-		if links++; filepath.IsAbs(target) {
-			resolved = "/"
-		}
-		rest = append(strings.Split(target, "/"), rest...)
-	}
-	return resolved
 }

@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
@@ -100,7 +101,7 @@ func TestFiles(t *testing.T) {
 		"null device": {"", func() error { return write(os.DevNull) }},
 	} {
 		t.Run(name, func(t *testing.T) {
-			root := resolve(t.TempDir(), true)
+			root := disk.Resolve(t.TempDir(), true)
 			t.Chdir(root)
 			must(t, write("data"), os.Mkdir("own", 0o700), os.Symlink("../data", "own/link"),
 				os.Symlink(root+"/new", "own/dangling"))
@@ -165,7 +166,7 @@ func TestInterruptedCallIsNoRefusal(t *testing.T) {
 }
 
 func TestConnections(t *testing.T) {
-	root := resolve(t.TempDir(), true)
+	root := disk.Resolve(t.TempDir(), true)
 	t.Chdir(root)
 	tcp, errTCP := net.Listen("tcp", "127.0.0.1:0")
 	local, errLocal := net.Listen("unix", "socket")

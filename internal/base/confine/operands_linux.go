@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/picklock-dev/picklock/internal/base/disk"
 )
 
 // notification is struct seccomp_notif: a system call that waits.
@@ -170,7 +172,7 @@ func (n *notification) locate(directory int, name string, follow bool) string {
 	default:
 		name = own + "cwd/" + name
 	}
-	name = resolve(name, follow)
+	name = disk.Resolve(name, follow)
 	if strings.HasPrefix(name, own) || strings.HasPrefix(name, "/memfd:") && strings.HasSuffix(name, " (deleted)") {
 		return ""
 	}

@@ -123,7 +123,7 @@ func replaceFile(path string, write func(io.Writer) error) error {
 	// A private directory keeps others from reading the file before it has its mode.
 	private, err := os.MkdirTemp(filepath.Dir(path), ".picklock-file-")
 	if err != nil {
-		return under(path, err)
+		return Under(path, err)
 	}
 	defer os.RemoveAll(private)
 	next := filepath.Join(private, filepath.Base(path))
@@ -134,11 +134,11 @@ func replaceFile(path string, write func(io.Writer) error) error {
 	if err == nil {
 		err = os.Rename(next, path)
 	}
-	return under(path, err)
+	return Under(path, err)
 }
 
-// under reports a failure of the system under the name that the user knows, in place of a temporary one.
-func under(path string, err error) error {
+// Under reports a failure of the system under the name that the user knows, in place of a temporary one.
+func Under(path string, err error) error {
 	errno, isSystems := errors.AsType[syscall.Errno](err)
 	if isSystems {
 		return fmt.Errorf("%s: %w", path, errno)
@@ -177,7 +177,7 @@ func CheckFolder(dir string) error {
 	}
 	probe, err := os.MkdirTemp(existing, ".picklock-probe-")
 	if err != nil {
-		return fmt.Errorf("cannot write in %w", under(directoryName(existing), err))
+		return fmt.Errorf("cannot write in %w", Under(directoryName(existing), err))
 	}
 	return os.Remove(probe)
 }

@@ -21,6 +21,9 @@ func Claim(dir, name string) (release func(), err error) {
 	return stage.Close, nil
 }
 
+// Lock keeps other writers out of a directory. The caller must not write a result there before it calls unlock.
+func Lock(dir string) (unlock func()) { return lockDirectory(dir) }
+
 // prefix begins the name of the hidden directory. That of a claim has the name of the result.
 func (s *Stage) prefix() string {
 	if s.claims == "" {

@@ -52,8 +52,11 @@ type ConflictError struct {
 	File, Why string
 }
 
+// IsInUse reports whether the conflict ends with another command.
+func (e *ConflictError) IsInUse() bool { return e.Why == inUse }
+
 func (e *ConflictError) Error() string {
-	if e.Why == inUse {
+	if e.IsInUse() {
 		return fmt.Sprintf("%s %s: wait until that ends, or name another directory", e.File, e.Why)
 	}
 	return fmt.Sprintf("%s %s: name another directory or move it away", e.File, e.Why)

@@ -1,11 +1,13 @@
 package outdir
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
 // keptFolder is hidden, so that no command takes its files for a further result.
@@ -22,22 +24,43 @@ func (k Kind) keepUnrecorded(dir string, earlier []string, entries []entry) erro
 	}
 	slices.Sort(names)
 	d := newDirectory(dir)
+	names = slices.DeleteFunc(slices.Compact(names), func(name string) bool {
+		return !exists(d.path(name)) || len(d.entriesOf(name)) > 0
+	})
+	if len(names) == 0 {
+		return nil
+	}
 	kept := Free(d.path(keptFolder), func(folder string) error {
 		if exists(folder) {
 			return &ConflictError{folder, "exists"}
 		}
 		return nil
 	})
-	for _, name := range slices.Compact(names) {
-		if !exists(d.path(name)) || len(d.entriesOf(name)) > 0 {
-			continue
-		}
-		err := copyFile(d.path(name), filepath.Join(kept, filepath.FromSlash(name)))
+	err := d.copyAll(names, kept)
+	if err != nil {
+		return fmt.Errorf("copying the earlier result to %s: %w", kept, err)
+	}
+	// Any command or test that writes a result can get here, so the note is printed in this one place.
+	fmt.Fprintf(os.Stderr, "note: the earlier result has no checksums and may have been edited, so it was copied to %s\n",
+		visible.Line(kept))
+	return nil
+}
+
+// copyAll makes a new directory with all of the files, or none. The next command removes the stage that a kill leaves.
+func (d *directory) copyAll(names []string, to string) error {
+	stage, err := os.MkdirTemp(d.dir, stagePrefix)
+	if err != nil {
+		return disk.Plain(err)
+	}
+	defer os.RemoveAll(stage)
+	draft := filepath.Join(stage, keptFolder)
+	for _, name := range names {
+		err = copyFile(d.path(name), filepath.Join(draft, filepath.FromSlash(name)))
 		if err != nil {
-			return disk.Plain(err)
+			return disk.Under(name, err)
 		}
 	}
-	return nil
+	return disk.Plain(os.Rename(draft, to))
 }
 
 func exists(name string) bool {

@@ -131,7 +131,8 @@ func (c *checkCommand) read(args []string) (err error) {
 		}
 		*guaranteed = true
 	}
-	return disk.CheckNotInput(c.trim, c.page)
+	return cmp.Or(disk.CheckNotInput(c.trim, c.page),
+		disk.CheckApart(disk.Output{Option: "--trim", Path: c.trim}, disk.Output{Option: "--page", Path: c.page}))
 }
 
 func (c *checkCommand) run(cmd *cobra.Command, args []string) error {
