@@ -18,6 +18,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/internal/base/pipe/answers"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -49,7 +50,8 @@ func TestWorkerProcess(t *testing.T) {
 	case "":
 		t.Skip("it is run by other tests, as a process of its own")
 	case "serve":
-		if err := ServeWorker(os.Stdin, os.Stdout); err != nil {
+		fmt.Print("a package talks while it is initialized")
+		if err := ServeWorker(os.Stdin, answers.Writer); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}
@@ -57,7 +59,7 @@ func TestWorkerProcess(t *testing.T) {
 		for range mostLeft {
 			go func() { select {} }()
 		}
-		if err := ServeWorker(os.Stdin, os.Stdout); err != nil {
+		if err := ServeWorker(os.Stdin, answers.Writer); err != nil {
 			os.Exit(1)
 		}
 	case "die at seed 3":
@@ -78,14 +80,14 @@ func TestWorkerProcess(t *testing.T) {
 		os.Exit(3)
 	case "talk nonsense":
 		bufio.NewReader(os.Stdin).ReadString('\n')
-		fmt.Println("nonsense")
+		fmt.Fprintln(answers.Writer, "nonsense")
 	}
 	os.Exit(0)
 }
 
 // dieAtSeed works until it is given a seed.
 func dieAtSeed(seed uint64) {
-	tasks, results, here := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout), newPerformer()
+	tasks, results, here := json.NewDecoder(os.Stdin), json.NewEncoder(answers.Writer), newPerformer()
 	for {
 		var next task
 		if tasks.Decode(&next) != nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/picklock-dev/picklock/internal/base/pipe/answers"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 )
@@ -40,7 +41,7 @@ func TestCrashingWorker(*testing.T) {
 	if _, err := fmt.Sscan(os.Getenv("CRASH_EVERY"), &every); err != nil {
 		return
 	}
-	w := NewWorker(os.Stdin, os.Stdout)
+	w := NewWorker(os.Stdin, answers.Writer)
 	for t := (task{}); w.tasks.Decode(&t) == nil; {
 		a := answer{block: block{Row: t.Row, Place: t.Place}}
 		for seed := range t.Seeds.All() {

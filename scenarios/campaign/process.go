@@ -10,6 +10,8 @@ import (
 	"slices"
 	"sync/atomic"
 	"time"
+
+	"github.com/picklock-dev/picklock/internal/base/pipe"
 )
 
 // workerProcess is a process that performs one task after the other, and then another one in its place if it dies.
@@ -25,30 +27,40 @@ type workerProcess struct {
 // process is a program that reads tasks and writes answers, both as JSON lines.
 type process struct {
 	command *exec.Cmd
-	errors  lastWords // of its standard error
+	errors  lastWords // of what it prints
 	in      io.WriteCloser
+	out     io.ReadCloser
 	tasks   *json.Encoder
 	answers *json.Decoder
 	// unconfirmed says that it has run seeds without repeating their failures in a new process.
 	unconfirmed bool
 }
 
-func startProcess(command *exec.Cmd, announced *atomic.Pointer[uint64]) (*process, error) {
+// starter starts a command and returns its answers.
+type starter func(*exec.Cmd) (io.ReadCloser, error)
+
+// startWorker takes the standard output for a part of the standard error.
+func startWorker(command *exec.Cmd) (io.ReadCloser, error) {
+	command.Stdout = command.Stderr
+	return pipe.Start(command)
+}
+
+func startProcess(command *exec.Cmd, start starter, announced *atomic.Pointer[uint64]) (*process, error) {
 	p := &process{command: command, errors: lastWords{announced: announced}}
 	command.Stderr = &p.errors
 	in, err := command.StdinPipe()
 	if err != nil {
 		return nil, err
 	}
-	out, err := command.StdoutPipe()
-	if err != nil {
-		return nil, err
-	}
 	if command.Cancel != nil { // it has a context, whose end ends its input
 		command.Cancel, command.WaitDelay = in.Close, max(command.WaitDelay, grace)
 	}
-	p.in, p.tasks, p.answers = in, json.NewEncoder(in), json.NewDecoder(out)
-	return p, command.Start()
+	p.out, err = start(command)
+	if err != nil {
+		return nil, err
+	}
+	p.in, p.tasks, p.answers = in, json.NewEncoder(in), json.NewDecoder(p.out)
+	return p, nil
 }
 
 // errNoWorker says that there is no process to perform anything.
@@ -167,7 +179,7 @@ func (p *workerProcess) exchange(ctx context.Context, t *task, reply any) error 
 	}
 	if p.process == nil {
 		life, stop := context.WithCancel(context.WithoutCancel(ctx))
-		started, err := startProcess(p.start(life), &p.announced)
+		started, err := startProcess(p.start(life), startWorker, &p.announced)
 		if err != nil {
 			stop()
 			return fmt.Errorf("%w: %w", errNoWorker, err)
@@ -215,6 +227,7 @@ func (p *workerProcess) end() string {
 	}
 	p.stop()
 	_ = p.command.Wait() // how it ended is told by its state
+	_ = p.out.Close()
 	state := p.command.ProcessState
 	p.process = nil
 	if state.ExitCode() == 0 {

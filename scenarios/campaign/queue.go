@@ -56,9 +56,18 @@ type queue struct {
 	ended   chan struct{}
 }
 
+// startQueue reads the standard output, since a queue runs no code under test.
+func startQueue(command *exec.Cmd) (io.ReadCloser, error) {
+	out, err := command.StdoutPipe()
+	if err != nil {
+		return nil, err
+	}
+	return out, command.Start()
+}
+
 // openQueue starts the program. It is ready when it has told for the first time how many workers there are.
 func openQueue(command *exec.Cmd) (*queue, error) {
-	started, err := startProcess(command, nil)
+	started, err := startProcess(command, startQueue, nil)
 	if err != nil {
 		return nil, fmt.Errorf("the queue cannot be started: %w", err)
 	}

@@ -27,7 +27,7 @@ const (
 
 // Protocol is the version of what is said between a TestBinary and the process that uses it. It rises with every change
 // of Description, task and answer, and of what they are made of.
-const Protocol = 25
+const Protocol = 26
 
 // TestPattern is what the flag -run of a test binary wants for the tests with these full names.
 func TestPattern(tests ...string) string {
@@ -151,7 +151,7 @@ func (b *TestBinary) Workers(number int) Workers {
 	return Workers{Command: b.Command, Number: number, pool: b.processes()}
 }
 
-// Start is for a worker that prints one JSON value before it reads tasks. It starts that in place of all others, and
+// Start is for a worker that answers one JSON value before it reads tasks. It starts that in place of all others, and
 // reads the value into greeting.
 func (b *TestBinary) Start(ctx context.Context, command func(context.Context) *exec.Cmd, greeting any) error {
 	b.Close()

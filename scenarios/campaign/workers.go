@@ -7,7 +7,9 @@ import (
 	"errors"
 	"os"
 	"os/exec"
+	"os/signal"
 	"sync"
+	"syscall"
 
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -15,11 +17,11 @@ import (
 // Workers runs seeds in processes of their own, each on one processor. One world gains nothing from a second processor,
 // and a world that has got stuck or has leaked goroutines cannot spoil the next one in another process.
 //
-// A worker reads tasks as JSON lines from its standard input and writes one result line for each. It ends with its
-// input.
+// A worker reads tasks as JSON lines from its standard input and writes one result line for each to answers.Writer.
+// It ends with its input.
 type Workers struct {
-	// Command makes the command that starts one worker: a program that calls ServeWorker on its standard streams. Without
-	// it everything is run in this process, one seed after the other.
+	// Command makes the command that starts one worker: a program that calls ServeWorker. Without it everything is run in
+	// this process, one seed after the other.
 	Command func(ctx context.Context) *exec.Cmd
 	// Number is how many work at the same time; 1 when it is less.
 	Number int
@@ -45,6 +47,10 @@ func (w Workers) local(most int) Workers {
 
 // WorkerEnvironment is the environment of a worker: it has one processor.
 func WorkerEnvironment() []string { return append(os.Environ(), "GOMAXPROCS=1") }
+
+// LeaveSignalsToParent is called by a worker. An interrupt or a hangup reaches all processes of a terminal, and the
+// parent would take the worker's death for a failure of its seed.
+func LeaveSignalsToParent() { signal.Ignore(os.Interrupt, syscall.SIGHUP) }
 
 // run has the workers perform what next offers and hands every answer to absorb, both from the calling goroutine. next
 // is asked again after each answer, since answers can lead to new tasks; when it has none and no answer is missing, run

@@ -1,7 +1,6 @@
 package driver
 
 import (
-	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -19,10 +18,7 @@ const shortSeeds = 5
 // choose picks what the flags name.
 func (tr *trial) choose(c *campaign.Campaign) (err error) {
 	lock := tr.lock
-	if c.Oversleep, err = strconv.ParseBool(cmp.Or(tr.Options.Oversleep, "true")); err != nil {
-		return fmt.Errorf("-picklock.oversleep %s: want true or false", tr.Options.Oversleep)
-	}
-	c.Brief = c.Oversleep
+	c.Oversleep, c.Brief = tr.Options.Oversleep, tr.Options.Oversleep
 	if name := tr.Options.Scenario; name != "" {
 		var chosen []*scenarios.Scenario
 		var names []string
@@ -61,15 +57,6 @@ func (tr *trial) choose(c *campaign.Campaign) (err error) {
 		c.Seeds = scenarios.SeedsUpTo(n)
 	}
 	return nil
-}
-
-// truth reads an option that is true or false.
-func truth(name, text string) (bool, error) {
-	is, err := strconv.ParseBool(cmp.Or(text, "false"))
-	if err != nil {
-		return false, fmt.Errorf("-picklock.%s %s: want true or false", name, text)
-	}
-	return is, nil
 }
 
 // duration reads an option that is a time of at least least.

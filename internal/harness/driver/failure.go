@@ -91,7 +91,7 @@ func (tr *trial) counterexampleCommand(c *summary.Counterexample) string {
 	if accepted.IsWarning(c.Name) {
 		warnings = []string{c.Name}
 	}
-	return tr.seedCommand(c.Row, fmt.Sprint(c.Seed), warnings, c.Status != decide.New || tr.Options.IgnoreKnown != "")
+	return tr.seedCommand(c.Row, fmt.Sprint(c.Seed), warnings, c.Status != decide.New || tr.Options.IgnoreKnown)
 }
 
 // unfinished says why seeds have no result; "" = all have one.

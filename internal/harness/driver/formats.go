@@ -8,8 +8,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
+	"github.com/picklock-dev/picklock/internal/harness/gate"
 	"github.com/picklock-dev/picklock/internal/harness/launch"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/reports/ci"
@@ -59,6 +61,15 @@ func readFormats(formats string, stdout io.Writer) (r results, err error) {
 		return results{}, fmt.Errorf("-picklock.result-format %w", err)
 	}
 	return r, nil
+}
+
+// checkOutputs refuses an output that would replace another.
+func (tr *trial) checkOutputs() error {
+	outputs := ci.Outputs("-picklock.result-format", slices.Concat(tr.results.files, tr.results.stepSummary))
+	if tr.Options.Record {
+		outputs = append(outputs, disk.Output{Option: recordOption, Path: recordFile()})
+	}
+	return gate.CheckOutputs(tr.outFolder(), outputs...)
 }
 
 func (r results) wanted() bool { return len(r.files)+len(r.stepSummary) > 0 }

@@ -76,6 +76,7 @@ func TestResultFormats(t *testing.T) {
 	}
 	for formats, want := range map[string]string{
 		"junit": "write junit=FILE", "xml": "want one of", "json=": "name of a file",
+		"json=picklock-out/index.html": "picklock itself writes", "json=r,text=" + directory + "/./r": "name two files",
 	} {
 		if out := run("sound", formats); !strings.Contains(out, want) || !strings.Contains(out, "FAIL") {
 			t.Errorf("%s: want %q in:\n%s", formats, want, out)

@@ -42,9 +42,6 @@ func (tr *trial) readOptions() (o gate.Options, err error) {
 }
 
 func (tr *trial) readCampaign() (c campaign.Campaign, err error) {
-	if tr.failFast, err = truth("failfast", tr.Options.FailFast); err != nil {
-		return c, err
-	}
 	c = campaign.Campaign{
 		Scenarios: tr.lock.Suite(), Implementations: []string{tr.lock.Name}, Locks: tr.locks, Strict: tr.strict,
 		NameDefects: true, TakeTurns: true, Clock: clockwork.NewRealClock(),
@@ -54,7 +51,7 @@ func (tr *trial) readCampaign() (c campaign.Campaign, err error) {
 			return c, fmt.Errorf("-picklock.failon: %w", err)
 		}
 	}
-	if tr.failFast = tr.failFast || tr.FailFast; tr.failFast {
+	if tr.failFast = tr.Options.FailFast || tr.FailFast; tr.failFast {
 		c.Until = []runner.Wanted{{}}
 	}
 	if err = tr.choose(&c); tr.Short {
@@ -82,10 +79,8 @@ const recordOption = "-picklock.record"
 // readRecords returns the cases that must pass or, with -picklock.record, the file to write. A test that replaces the
 // records only checks that it can read them.
 func (tr *trial) readRecords() (records passing.Records, toWrite string, err error) {
-	recording, err := truth("record", tr.Options.Record)
-	if err != nil {
-		return nil, "", err
-	} else if recording && tr.Short {
+	recording := tr.Options.Record
+	if recording && tr.Short {
 		return nil, "", fmt.Errorf("%s with -short: %w", recordOption, gate.ErrIncomplete)
 	}
 	tr.inputs = append(tr.inputs, recordFile())

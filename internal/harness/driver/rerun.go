@@ -14,8 +14,8 @@ import (
 func (tr *trial) command(flags ...string) string {
 	words := slices.Concat([]string{"go", "test"}, tr.BuildFlags,
 		[]string{"-run", campaign.TestPattern(tr.lock.Test), testedPackage()}, flags)
-	if text := tr.Options.Oversleep; text != "" {
-		words = append(words, "-picklock.oversleep="+text)
+	if !tr.Options.Oversleep {
+		words = append(words, "-picklock.oversleep=false")
 	}
 	if tr.plain {
 		words = append(words, "-picklock.build="+testbuild.Plain)
@@ -51,7 +51,7 @@ func (tr *trial) rerun(row *campaign.Row, reason campaign.Reason) string {
 	if reason.Kind == campaign.KindWarning {
 		warnings = reason.Defects
 	}
-	return tr.seedCommand(row, reason.Seeds.String(), warnings, len(row.Accepted) > 0 || tr.Options.IgnoreKnown != "")
+	return tr.seedCommand(row, reason.Seeds.String(), warnings, len(row.Accepted) > 0 || tr.Options.IgnoreKnown)
 }
 
 // footer ends a failure with what may have distorted it, and with the command that runs its seed again.

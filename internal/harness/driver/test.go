@@ -31,10 +31,7 @@ type engine struct{}
 func init() { launch.Link(engine{}) }
 
 func (engine) Answer(t *testing.T, entry impl.Entry, r launch.Request) error {
-	ignore, err := truth("ignoreknown", r.Options.IgnoreKnown)
-	if err != nil {
-		return err
-	} else if ignore {
+	if r.Options.IgnoreKnown {
 		entry.Known = nil
 	}
 	if os.Getenv(campaign.DescribeVariable) != "" {
@@ -88,6 +85,9 @@ func (tr *trial) run() (err error) {
 	if tr.results, err = readFormats(tr.Options.Format, tr.writer(launch.Stdout)); err != nil {
 		return err
 	}
+	if err = tr.checkOutputs(); err != nil {
+		return err
+	}
 	for _, u := range tr.Unreported {
 		if err = tr.results.addError(u.Lock, errors.New(u.Reason)); err != nil {
 			return err
@@ -113,14 +113,13 @@ func (tr *trial) readLock() (err error) {
 	if tr.strict, err = scenarios.ParseWarnings(tr.Options.Strict); err != nil {
 		return fmt.Errorf("-picklock.strict: %w", err)
 	}
-	ignore, err := truth("ignoreknown", tr.Options.IgnoreKnown)
-	if ignore {
+	if tr.Options.IgnoreKnown {
 		entry.Known = nil
 	}
 	if tr.lock = describe(entry, &tr.Request); tr.lock.Unconfinable {
 		tr.tell(confine.Warning(confine.Available()))
 	}
-	return err
+	return nil
 }
 
 // test starts the workers, runs the gate and logs its result. It also returns the text of that.

@@ -8,7 +8,6 @@ import (
 	"net"
 	"os"
 	"os/exec"
-	"os/signal"
 	"runtime"
 	"slices"
 	"sync"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/chance"
+	"github.com/picklock-dev/picklock/internal/base/pipe/answers"
 	"github.com/picklock-dev/picklock/internal/harness/launch"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/internal/harness/testbuild"
@@ -48,12 +48,9 @@ var serving = func() *campaign.Worker {
 	if os.Getenv(campaign.ServeVariable) == "" || !testing.Testing() {
 		return nil
 	}
-	runtime.MemProfileRate = 0  // nobody reads a worker's profile
-	signal.Ignore(os.Interrupt) // it reaches all processes of a terminal, and the parent decides
-	// Nothing that the test prints may get between the answers, not even through a logger that already has os.Stdout.
-	answers := *os.Stdout
-	*os.Stdout = *os.Stderr
-	return campaign.NewWorker(os.Stdin, &answers)
+	runtime.MemProfileRate = 0 // nobody reads a worker's profile
+	campaign.LeaveSignalsToParent()
+	return campaign.NewWorker(os.Stdin, answers.Writer)
 }()
 
 // blockNameLookups keeps machines from resolving names in the real world.

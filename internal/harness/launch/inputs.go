@@ -74,6 +74,18 @@ func adoptInputs(t *testing.T, logs string, ofGate []string) (err error) {
 	return nil
 }
 
+// adoptResults makes the places of the results inputs of the test. A cached pass would write nothing to them.
+func adoptResults(formats string) {
+	for word := range strings.SplitSeq(formats, ",") {
+		if strings.EqualFold(strings.TrimSpace(word), "github") {
+			repeatRead("stat", os.Getenv("GITHUB_STEP_SUMMARY"))
+		}
+	}
+	for _, file := range resultFiles(formats) {
+		repeatRead("stat", file)
+	}
+}
+
 func repeatReads(log io.Reader, seen map[string]bool) error {
 	folder, lines := testbuild.StartFolder, bufio.NewScanner(log)
 	for lines.Scan() {

@@ -38,9 +38,11 @@ var Linked Engine
 func Test(t *testing.T, entry impl.Entry, servers int, lease time.Duration) {
 	t.Helper()
 	chance.Prepare(t)
-	r := newRequest(t, entry, servers, lease)
-	var err error
+	options, err := readOptions()
+	r := newRequest(t, entry, servers, lease, options)
 	switch {
+	case err != nil:
+		err = errors.Join(err, removeResults(options.Format))
 	case os.Getenv(declared.DescribeVariable)+os.Getenv(declared.ServeVariable) == "":
 		err = runGate(t, r)
 	case Linked == nil:
@@ -90,6 +92,7 @@ func runGate(t *testing.T, r Request) error {
 	if done.Text != "" {
 		return errors.New(done.Text)
 	}
+	adoptResults(r.Options.Format)
 	return adoptInputs(t, r.InputLogs, done.Inputs)
 }
 
@@ -180,13 +183,22 @@ func instrumentedBuild(ctx context.Context, temporary func() string) (*testbuild
 
 // removeResults removes the files of -picklock.result-format, which could show the pass of another run or lock.
 func removeResults(formats string) (err error) {
-	for word := range strings.SplitSeq(formats, ",") {
-		_, file, _ := strings.Cut(word, "=")
-		if info, missing := os.Lstat(ResultFile(file)); missing == nil && info.Mode().IsRegular() {
-			err = errors.Join(err, os.Remove(ResultFile(file)))
+	for _, file := range resultFiles(formats) {
+		if info, missing := os.Lstat(file); missing == nil && info.Mode().IsRegular() {
+			err = errors.Join(err, os.Remove(file))
 		}
 	}
 	return err
+}
+
+// resultFiles are the paths that -picklock.result-format names.
+func resultFiles(formats string) (files []string) {
+	for word := range strings.SplitSeq(formats, ",") {
+		if _, file, _ := strings.Cut(word, "="); file != "" {
+			files = append(files, ResultFile(file))
+		}
+	}
+	return files
 }
 
 // ResultFile is the path of a file of -picklock.result-format. It is relative to the package, also if a test changes

@@ -1,15 +1,18 @@
 package launch
 
 import (
+	"cmp"
 	"flag"
+	"fmt"
 	"os"
+	"strconv"
 	"strings"
 )
 
-// Options are the values of a test's flags, as the user has written them.
+// Options are the values of a test's flags, as the user has written them. Those of switches are parsed.
 type Options struct {
 	Seeds, Budget, Shrink, Seed, Scenario, Strict, FailOn, Out, Build, Format string
-	FailFast, IgnoreKnown, Oversleep, Record                                  string
+	FailFast, IgnoreKnown, Oversleep, Record                                  bool
 }
 
 // A test's options. Each can also be set in the environment, as PICKLOCK_SEEDS and so on.
@@ -25,33 +28,40 @@ var (
 	buildFlag    = setting("build", "instrumented (default) or plain, which finds fewer bugs")
 	formatFlag   = setting("result-format", "files for the result of the package's locks, such as junit=junit.xml")
 
-	failFastFlag    = setting("failfast", "true stops each lock at its first defect; unlike -failfast, other tests go on")
-	ignoreKnownFlag = setting("ignoreknown", "true disregards the Lock's Known, to show the accepted defects")
-	oversleepFlag   = setting("oversleep", "false makes waiters poll as often as they would, which is slower")
-
-	recordFlag = switchSetting("record", "write the cases that pass to picklock.cases.yaml; they must then keep passing")
+	failFastFlag    = switchSetting("failfast", "stop each lock at its first defect; unlike -failfast, other tests go on")
+	ignoreKnownFlag = switchSetting("ignoreknown", "disregard the Lock's Known, to show the accepted defects")
+	oversleepFlag   = switchSetting("oversleep", "false makes waiters poll as often as they would, which is slower")
+	recordFlag      = switchSetting("record", "write the cases that pass to picklock.cases.yaml; they must keep passing")
 )
 
-func readOptions() Options {
-	return Options{
+// readOptions comes before the build, which can take minutes.
+func readOptions() (o Options, err error) {
+	truth := func(f *option, otherwise bool) bool {
+		is, invalid := f.truth(otherwise)
+		err = cmp.Or(err, invalid)
+		return is
+	}
+	o = Options{
 		Seeds: seedsFlag.String(), Budget: budgetFlag.String(), Shrink: shrinkFlag.String(), Seed: seedFlag.String(),
 		Scenario: scenarioFlag.String(), Strict: strictFlag.String(), FailOn: failOnFlag.String(), Out: outFlag.String(),
-		Build: buildFlag.String(), Format: formatFlag.String(), FailFast: failFastFlag.String(),
-		IgnoreKnown: ignoreKnownFlag.String(), Oversleep: oversleepFlag.String(), Record: recordFlag.String(),
+		Build: buildFlag.String(), Format: formatFlag.String(), FailFast: truth(failFastFlag, false),
+		IgnoreKnown: truth(ignoreKnownFlag, false), Oversleep: truth(oversleepFlag, true), Record: truth(recordFlag, false),
 	}
+	return o, err
 }
 
 // option is a flag that defaults to a variable. The variable is read when the value is needed: go test knows only of
 // what is read while the tests run, and would otherwise reuse a pass after the variable has changed.
 type option struct {
+	flag     string
 	variable string
 	value    *string // nil until the flag is set
 	isSwitch bool
 }
 
 func setting(name, about string) *option {
-	o := &option{variable: "PICKLOCK_" + strings.ToUpper(strings.ReplaceAll(name, "-", "_"))}
-	flag.Var(o, "picklock."+name, about)
+	o := &option{flag: "picklock." + name, variable: "PICKLOCK_" + strings.ToUpper(strings.ReplaceAll(name, "-", "_"))}
+	flag.Var(o, o.flag, about)
 	return o
 }
 
@@ -60,6 +70,19 @@ func switchSetting(name, about string) *option {
 	o := setting(name, about)
 	o.isSwitch = true
 	return o
+}
+
+// truth is the value of a switch. A word after the bare flag ends the flags, and go test does not take it for a package.
+func (o *option) truth(otherwise bool) (bool, error) {
+	last := len(os.Args) - flag.NArg() - 1
+	if flag.NArg() > 0 && last > 0 && strings.TrimLeft(os.Args[last], "-") == o.flag {
+		return false, fmt.Errorf("-%s %s: write a value after =, and name packages before this flag", o.flag, flag.Arg(0))
+	}
+	is, err := strconv.ParseBool(cmp.Or(o.String(), strconv.FormatBool(otherwise)))
+	if err != nil {
+		return false, fmt.Errorf("-%s %s: want true or false", o.flag, o)
+	}
+	return is, nil
 }
 
 func (o *option) IsBoolFlag() bool { return o.isSwitch }

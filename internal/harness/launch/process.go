@@ -1,23 +1,20 @@
 package launch
 
 import (
-	"bufio"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"strings"
 
+	"github.com/picklock-dev/picklock/internal/base/pipe"
+	"github.com/picklock-dev/picklock/internal/base/pipe/answers"
 	"github.com/picklock-dev/picklock/internal/harness/testbuild"
 )
 
 // gateVariable makes a binary with the engine run gates in place of its tests.
 const gateVariable = "PICKLOCK_GATE"
-
-// messageMark begins the line of a message. The init functions of the user's packages may print other lines.
-const messageMark = "picklock-gate: "
 
 // call is a request with the state of the calling process, which a test may have changed and its workers inherit.
 type call struct {
@@ -45,7 +42,8 @@ func start(r Request) <-chan Message {
 type gateProcess struct {
 	command  *exec.Cmd
 	calls    io.WriteCloser
-	messages *bufio.Reader
+	answers  io.Closer
+	messages *json.Decoder
 }
 
 // kept is the process that has the results of the earlier locks, for -picklock.result-format; nil if there is none.
@@ -65,7 +63,7 @@ func gateInProcess(r Request, send func(Message)) (err error) {
 		return nil
 	}
 	kept = nil
-	return errors.Join(err, p.calls.Close(), p.command.Wait())
+	return errors.Join(err, p.calls.Close(), p.command.Wait(), p.answers.Close())
 }
 
 func startGateProcess(program string) (*gateProcess, error) {
@@ -76,11 +74,11 @@ func startGateProcess(program string) (*gateProcess, error) {
 	if err != nil {
 		return nil, err
 	}
-	messages, err := c.StdoutPipe()
+	messages, err := pipe.Start(c)
 	if err != nil {
 		return nil, err
 	}
-	return &gateProcess{c, calls, bufio.NewReader(messages)}, c.Start()
+	return &gateProcess{c, calls, messages, json.NewDecoder(messages)}, nil
 }
 
 func (p *gateProcess) run(r Request, send func(Message)) (err error) {
@@ -102,16 +100,8 @@ func (p *gateProcess) run(r Request, send func(Message)) (err error) {
 }
 
 func (p *gateProcess) receive() (m Message, err error) {
-	for {
-		line, err := p.messages.ReadString('\n')
-		if err != nil {
-			return m, err
-		}
-		if _, text, marked := strings.Cut(line, messageMark); marked {
-			err = json.Unmarshal([]byte(text), &m)
-			return m, err
-		}
-	}
+	err = p.messages.Decode(&m)
+	return m, err
 }
 
 // Link is called by the engine's init function. In the process of a gate it does not return, so that neither the user's
@@ -133,9 +123,9 @@ func Link(engine Engine) {
 	}()
 	for c := range calls {
 		if err := c.enter(); err != nil {
-			printMessage(Message{Kind: Done, Text: err.Error()})
+			sendMessage(Message{Kind: Done, Text: err.Error()})
 		} else {
-			engine.Gate(c.Request, printMessage)
+			engine.Gate(c.Request, sendMessage)
 		}
 	}
 }
@@ -149,7 +139,6 @@ func (c call) enter() error {
 	return os.Chdir(c.Folder)
 }
 
-func printMessage(m Message) {
-	text, _ := json.Marshal(m) // it has only strings and numbers
-	fmt.Printf("%s%s\n", messageMark, text)
+func sendMessage(m Message) {
+	_ = json.NewEncoder(answers.Writer).Encode(m) // if the test has ended, the end of the input ends this process
 }

@@ -68,9 +68,9 @@ const (
 	Done // its text is the error that kept the gate from a result, if any
 )
 
-func newRequest(t *testing.T, e impl.Entry, servers int, lease time.Duration) Request {
+func newRequest(t *testing.T, e impl.Entry, servers int, lease time.Duration, options Options) Request {
 	r := Request{
-		Test: t.Name(), Options: readOptions(), Verbose: testing.Verbose(), Short: testing.Short(),
+		Test: t.Name(), Options: options, Verbose: testing.Verbose(), Short: testing.Short(),
 		FailFast: flag.Lookup("test.failfast").Value.String() == "true", Workers: runtime.GOMAXPROCS(0),
 		BuildFlags: testbuild.VisibleFlags(), Began: time.Now(),
 		Lock: Lock{

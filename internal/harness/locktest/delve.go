@@ -51,8 +51,7 @@ func (p *Package) Delve(setup runner.Setup, stop Stop) (*exec.Cmd, error) {
 	p.Choose([]string{setup.Implementation})
 	worker := p.Worker(context.Background())
 	delve := exec.Command("dlv", append([]string{
-		"exec", "--allow-non-terminal-interactive", "--init", script, "-r", "stdin:" + input, "-r", "stdout:" + os.DevNull,
-		p.Program, "--",
+		"exec", "--allow-non-terminal-interactive", "--init", script, "-r", "stdin:" + input, p.Program, "--",
 	}, append(worker.Args[1:], "-test.v=false")...)...)
 	delve.Dir, delve.Env = worker.Dir, append(worker.Env, DebugVariable+"=1")
 	return delve, err

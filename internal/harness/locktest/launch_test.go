@@ -35,13 +35,15 @@ func TestMisnamed(t *testing.T) {
 	m.write("config/config.go", `package config
 import ("os"; "strings")
 func init() {
+	os.Stdout.WriteString("{configuration loaded")
 	if !strings.Contains(strings.Join(os.Args, " "), " -test.") { panic("the settings of production are missing") }
 }`)
 	m.write("config_test.go", "package locks\nimport _ \"locks/config\"")
 	m.expect(map[string]string{
 		"Correct": `habits_test.go:\d+: \d+ seeds of 1 scenario: ` + passes, "Panic": `my words.*::error .*--- FAIL`,
 		"Misnamed": `misnamed_test.go:5: picklock: the Lock's Strict: no warning is named "slow".*--- FAIL`,
-	}, "-picklock.result-format=github,json=result.json", "-picklock.seeds=20", "-picklock.shrink=0s")
+	}, "-picklock.result-format=github,json=result.json", "-picklock.failfast", "-picklock.seeds=20",
+		"-picklock.shrink=0s")
 	file := filepath.Join(m.folder, "result.json")
 	result, err := ci.ReadJSON(strings.NewReader(m.read(file)))
 	m.check(err)
@@ -65,6 +67,18 @@ func TestCachedPassDependsOnTheEngine(t *testing.T) {
 	run := func() string { return m.run("go", "test", "-short", "-run=Correct", ".") }
 	m.match(run(), `ok\s+locks\s+\d`)
 	m.match(run(), `\(cached\)`)
+
+	// A cached pass would not write the results.
+	results := filepath.Join(m.folder, "reports", "junit.xml")
+	for i, name := range []string{"first.md", "first.md", "second.md"} {
+		summary := filepath.Join(filepath.Dir(m.folder), name)
+		m.env = []string{"PICKLOCK_RESULT_FORMAT=github,junit=" + results, "GITHUB_STEP_SUMMARY=" + summary}
+		m.match(run(), `ok\s+locks\s+\d`)
+		m.match(m.read(results)+m.read(summary), `<testsuite.*TestCorrect`)
+		if i == 0 {
+			m.check(os.Remove(results))
+		}
+	}
 
 	m.env = []string{"GODEBUG=gocachehash=1"}
 	if !regexp.MustCompile(`HASH\[testInputs\]: "open \S+/checker/history `).MatchString(run()) {

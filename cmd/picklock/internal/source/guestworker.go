@@ -5,16 +5,16 @@ import (
 	"encoding/json"
 	"os"
 	"os/exec"
-	"os/signal"
 
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/internal/base/pipe/answers"
 	"github.com/picklock-dev/picklock/internal/harness/guest"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
-// greeting is what a guest's worker prints before it reads tasks, if a flag asks for a part of it.
+// greeting is what a guest's worker answers before it reads tasks, if a flag asks for a part of it.
 type greeting struct {
 	Introduction guest.Introduction
 	Sample       guest.Sample
@@ -43,7 +43,7 @@ func newGuestWorker() *cobra.Command {
 }
 
 func (w *guestWorkerCommand) run(cmd *cobra.Command, args []string) (err error) {
-	signal.Ignore(os.Interrupt) // the parent decides
+	campaign.LeaveSignalsToParent()
 	var launch guest.Launch
 	if err := json.Unmarshal([]byte(args[0]), &launch); err != nil || len(launch.Args) == 0 {
 		return cli.Usage("only picklock itself starts this command")
@@ -65,11 +65,11 @@ func (w *guestWorkerCommand) run(cmd *cobra.Command, args []string) (err error) 
 		}
 	}
 	if hello.Serves = g.CanServe(); w.introduces || w.samples {
-		if err := json.NewEncoder(cmd.OutOrStdout()).Encode(hello); err != nil || !hello.Serves {
+		if err := json.NewEncoder(answers.Writer).Encode(hello); err != nil || !hello.Serves {
 			return err
 		}
 	}
-	worker := campaign.NewWorker(cmd.InOrStdin(), cmd.OutOrStdout())
+	worker := campaign.NewWorker(cmd.InOrStdin(), answers.Writer)
 	worker.Afresh = func(run func()) error { return g.Afresh(cmd.Context(), run) }
 	for _, lock := range g.Locks {
 		worker.Locks = worker.Locks.With(lock.Entry)

@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"os/signal"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/internal/base/pipe/answers"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
@@ -24,9 +24,8 @@ func NewWorker() *cobra.Command {
 
 		PersistentPreRun: func(*cobra.Command, []string) { go exitWithParent(os.Getppid()) },
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			// An interrupt on the terminal reaches the whole group. The process that started this one decides.
-			signal.Ignore(os.Interrupt)
-			if err := campaign.ServeWorker(cmd.InOrStdin(), cmd.OutOrStdout()); err != nil {
+			campaign.LeaveSignalsToParent()
+			if err := campaign.ServeWorker(cmd.InOrStdin(), answers.Writer); err != nil {
 				return cli.Internal(err)
 			}
 			return nil
