@@ -29,6 +29,10 @@ func command() int {
 			cancel(context.Cause(signalled))
 		})
 	}
+	// A lost terminal can send two hangups, one from the shell and one from the kernel. Under nohup they stay ignored.
+	if !signal.Ignored(syscall.SIGHUP) {
+		ctx, _ = signal.NotifyContext(ctx, syscall.SIGHUP) // the end of the process stops it
+	}
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // child processes would inherit signal.Ignore
 	out := &stream{file: os.Stdout}
 	errOut := &stream{file: os.Stderr, onClose: func() { time.AfterFunc(longestUnseen, func() { cancel(nil) }) }}

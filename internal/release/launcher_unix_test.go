@@ -26,6 +26,7 @@ func TestLauncherForwardsSignals(t *testing.T) {
 	const script = `#!/usr/bin/env node
 process.on('SIGINT', () => process.exit(10));
 process.on('SIGTERM', () => process.exit(11));
+process.on('SIGHUP', () => process.exit(12));
 process.stdin.resume();
 console.log('ready');
 `
@@ -35,7 +36,7 @@ console.log('ready');
 			t.Fatal(err)
 		}
 	}
-	for signal, want := range map[syscall.Signal]int{syscall.SIGINT: 11, syscall.SIGTERM: 10} {
+	for signal, want := range map[syscall.Signal]int{syscall.SIGINT: 11, syscall.SIGTERM: 10, syscall.SIGHUP: 12} {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		command := exec.CommandContext(ctx, "node", filepath.Join(dir, "picklock.cjs"))

@@ -8,6 +8,7 @@ const { join } = require('node:path');
 // the process group, such as Ctrl-C, has reached it already, so each is forwarded as the other.
 process.on('SIGINT', () => child.kill('SIGTERM'));
 process.on('SIGTERM', () => child.kill('SIGINT'));
+process.on('SIGHUP', () => child.kill('SIGHUP')); // the binary takes several for one
 
 const platform = `${process.platform}-${process.arch}`;
 const child = spawn(join(__dirname, platform, 'picklock'), process.argv.slice(2), {

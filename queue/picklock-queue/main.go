@@ -17,11 +17,12 @@ import (
 	"os/signal"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 )
 
 func main() {
-	signal.Ignore(os.Interrupt) // it reaches all processes of a terminal, and picklock decides
+	signal.Ignore(os.Interrupt, syscall.SIGHUP) // they reach all processes of a terminal, and picklock decides
 	if err := run(os.Args[1:]); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
