@@ -77,8 +77,8 @@ type Lock struct {
 	Known []Defect
 
 	// Unconfined lets the code under test change real files and open real connections. Without it, Linux refuses such
-	// connections, and changes outside t.TempDir, os.TempDir and Writable. A refusal makes the result unknown. Files and
-	// connections that the test has opened before stay usable.
+	// connections, and changes outside t.TempDir, os.TempDir and Writable. On any system, the instrumented build refuses
+	// writes to connections that were opened before. A refusal makes the result unknown.
 	Unconfined bool
 	// Confined states the default, and overrides Unconfined.
 	Confined bool

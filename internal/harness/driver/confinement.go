@@ -1,6 +1,7 @@
 package driver
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -16,23 +17,31 @@ import (
 
 var workerGuard = sync.OnceValues(confine.Self)
 
+// seals are by the names of locks. A worker of several comes back to each test again and again.
+var seals = map[string]*sim.Seal{}
+
 // serveConfined is serve under confinement, unless the lock has turned that off. The test's own setup and cleanup are
 // not confined.
 func serveConfined(t *testing.T, lock impl.Entry) error {
 	if !lock.Confined {
 		return serve(t, lock)
 	}
+	seal := cmp.Or(seals[lock.Name], &sim.Seal{})
+	seals[lock.Name] = seal
+	lift := seal.Apply()
+	defer lift()
+	var running atomic.Pointer[sim.Proxy]
+	construct := lock.New
+	lock.New = func(env impl.Environment, settings impl.Settings) (impl.Lock, error) {
+		running.Store(new(sim.CurrentProxy()))
+		seal.RepeatRefusal()
+		return construct(env, settings)
+	}
 	guard, err := workerGuard()
 	if err != nil && confine.Available() == nil {
 		return fmt.Errorf("confining the worker: %w", err)
 	} else if err != nil {
 		return serve(t, lock) // the parent has warned
-	}
-	var running atomic.Pointer[sim.Proxy]
-	construct := lock.New
-	lock.New = func(env impl.Environment, settings impl.Settings) (impl.Lock, error) {
-		running.Store(new(sim.CurrentProxy()))
-		return construct(env, settings)
 	}
 	temporary := os.Getenv(locktest.TemporaryVariable)
 	if temporary == "" { // as under a debugger

@@ -1,6 +1,7 @@
 package locktest_test
 
 import (
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 	"testing"
 
 	_ "github.com/picklock-dev/picklock" // so that go test keeps no result from before a change of it
+	"github.com/picklock-dev/picklock/internal/base/confine"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
@@ -18,6 +20,8 @@ type module struct {
 	folder string
 	env    []string
 	input  string
+	// supervised runs commands under a guard that allows everything.
+	supervised bool
 }
 
 func newModule(t *testing.T) *module {
@@ -59,8 +63,17 @@ func (m *module) run(words ...string) string {
 	c := exec.CommandContext(m.Context(), words[0], words[1:]...)
 	c.Dir, c.Stdin = m.folder, strings.NewReader(m.input)
 	c.Env = append(append(c.Environ(), "GOWORK=off", "PICKLOCK_BUILD=", "PICKLOCK_FAILFAST=true"), m.env...)
-	out, _ := c.CombinedOutput()
-	return string(out)
+	if !m.supervised {
+		out, _ := c.CombinedOutput()
+		return string(out)
+	}
+	var out strings.Builder
+	c.Stdout, c.Stderr = &out, &out
+	guard, err := confine.Start(c)
+	m.check(err)
+	defer guard.Close()
+	_ = c.Wait()
+	return out.String()
 }
 
 // expect runs the named tests, and matches what each prints against its pattern.
@@ -126,7 +139,10 @@ func TestInstrumented(t *testing.T) {
 
 func TestNoBlameForTheHarness(t *testing.T) {
 	const remedy = `: comment its declaration with //picklock:per-process.*--- FAIL`
-	newModule(t).expect(map[string]string{
+	m := newModule(t)
+	servers := m.startRealServers()
+	patterns := servers.patterns()
+	maps.Copy(patterns, map[string]string{
 		"StackHeader":        passes,
 		"CleanupVariables":   passes,
 		"AfterFuncVariables": passes,
@@ -138,6 +154,8 @@ func TestNoBlameForTheHarness(t *testing.T) {
 		"FedChannel":           `no verdict in seed.*unknown: [^\n]*channel owners \(harness_test.go:\d+\).*--- FAIL`,
 		"DrainedChannel":       passes,
 	})
+	m.expect(patterns)
+	servers.checkUnharmed(m)
 }
 
 // One package that cannot be rewritten must not cost the others their variables, and an old go line is no obstacle.

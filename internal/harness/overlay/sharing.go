@@ -29,6 +29,12 @@ var machineOwner func() uintptr
 //go:linkname machineForeignChannel
 var machineForeignChannel func(c uintptr, stale bool)
 
+// machineOutsideChannel is told of a channel that was made outside the simulation and can carry a request. A semaphore
+// or the channel of a context cannot.
+//
+//go:linkname machineOutsideChannel
+var machineOutsideChannel func()
+
 func currentOwner() uintptr {
 	if gp := getg(); machineOwner != nil && gp.bubble != nil && gp == gp.m.curg && gp.m.locks == 0 {
 		return machineOwner()
@@ -43,7 +49,13 @@ func makechan(t *chantype, size int) *hchan {
 }
 
 func useChannel(c *hchan) {
-	if c == nil || c.bubble == nil {
+	if c == nil {
+		return
+	}
+	if c.bubble == nil {
+		if c.elemtype.Pointers() && currentOwner() != 0 {
+			machineOutsideChannel()
+		}
 		return
 	}
 	if stale := c.bubble != getg().bubble; stale || c.owner != 0 {
