@@ -64,13 +64,13 @@ func (r *reporter) runGate(cmd *cobra.Command, o gate.Options) error {
 		r.writeText(cmd.Context(), &paragraphs{out: out}, &result, report)
 	})
 	if err != nil {
-		return cli.Internal(fmt.Errorf("--result-format %w", err))
+		err = cli.Internal(fmt.Errorf("--result-format %w", err))
 	}
 	if !printed { // JSON has only the first line of a crash's report
 		r.in.WriteCrash(cmd.ErrOrStderr(), result.Crash)
 		writeConditions(cmd.ErrOrStderr(), &result)
 	}
-	if err := r.keepResult(report, true); err != nil {
+	if err := cmp.Or(err, r.keepResult(report, true)); err != nil {
 		return err
 	}
 	if result.BaselineUnwritten {

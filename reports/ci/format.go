@@ -96,11 +96,12 @@ func (f Format) check(hasFile bool, others []Format) error {
 
 // Write writes the result in all formats. What goes to standard output ends with the text, whose last line others read;
 // text writes that.
-func Write(out io.Writer, formats []Format, c *Campaign, text func(io.Writer)) error {
+// It returns the first error, and writes the other formats all the same: the terminal may be gone.
+func Write(out io.Writer, formats []Format, c *Campaign, text func(io.Writer)) (first error) {
 	github := slices.ContainsFunc(formats, func(f Format) bool { return f.name == githubFormat })
 	if github && !slices.ContainsFunc(formats, Format.fillsOutput) {
 		if err := WriteAnnotations(out, c); err != nil {
-			return fmt.Errorf("%s: %w", githubFormat, err)
+			first = fmt.Errorf("%s: %w", githubFormat, err)
 		}
 	}
 	for _, last := range []bool{false, true} {
@@ -109,11 +110,11 @@ func Write(out io.Writer, formats []Format, c *Campaign, text func(io.Writer)) e
 				continue
 			}
 			if err := f.write(out, c, text); err != nil {
-				return fmt.Errorf("%s: %w", f.name, err)
+				first = cmp.Or(first, fmt.Errorf("%s: %w", f.name, err))
 			}
 		}
 	}
-	return nil
+	return first
 }
 
 func (f Format) write(out io.Writer, c *Campaign, text func(io.Writer)) error {
