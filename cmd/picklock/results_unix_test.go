@@ -242,8 +242,8 @@ func TestOutputsDoNotCollide(t *testing.T) {
 func TestEveryFileOfACampaignIsReserved(t *testing.T) {
 	long.ForChange(t)
 	dir := t.TempDir()
-	for _, more := range []string{"--seeds next --budget 1ns", "--seeds 5-6 --shard 1/2", "--seeds 5-5 --shrink-budget 1s"} {
-		finish(t, processIn(t, dir, "run dead-on-arrival --impl redis/getset-classic --jobs 1 "+more))
+	for _, more := range []string{"next --budget 1ns", "5-6 --shard 1/2", "5-5 --shrink-budget 1s"} {
+		finish(t, processIn(t, dir, "run dead-on-arrival --impl redis/getset-classic --jobs 1 --seeds "+more))
 	}
 	out := filepath.Join(dir, cli.OutputFolder)
 	written := listing(t, out)

@@ -72,7 +72,7 @@ func switchSetting(name, about string) *option {
 	return o
 }
 
-// truth is the value of a switch. A word after the bare flag ends the flags, and go test does not take it for a package.
+// truth is the value of a switch. A word after the bare flag is neither its value nor, to go test, a package.
 func (o *option) truth(otherwise bool) (bool, error) {
 	last := len(os.Args) - flag.NArg() - 1
 	if flag.NArg() > 0 && last > 0 && strings.TrimLeft(os.Args[last], "-") == o.flag {
