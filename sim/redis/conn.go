@@ -188,7 +188,7 @@ func (c *conn) execute(args []string) {
 			"RESET are allowed in this context")
 	default:
 		c.server.current, c.latest = c, cmd
-		c.perform(cmd, args)
+		c.performCall(cmd, args)
 	}
 	if c.waiting == nil {
 		c.observe(args, start)
@@ -234,6 +234,16 @@ func (c *conn) admit(args []string) (cmd *command, refusal string, redirected bo
 func (c *conn) cannotServe(refusal string) string {
 	c.unavailable = c.unavailable || refusal != ""
 	return refusal
+}
+
+// performCall is perform for a command of a client or its script. Unlike one that restores data, it counts in INFO.
+func (c *conn) performCall(cmd *command, args []string) {
+	c.perform(cmd, args)
+	life := &c.server.life
+	if life.calls == nil {
+		life.calls = map[*command]int64{}
+	}
+	life.calls[cmd]++
 }
 
 // perform runs a command whose number of arguments is right.

@@ -57,6 +57,7 @@ type life struct {
 	began              int64 // Unix milliseconds
 	restarts, commands int64
 	evictions          int64
+	calls              map[*command]int64
 
 	replicationID, formerReplicationID string // empty until they change for the first time
 	replicationIDs                     int    // how many the process has made
@@ -97,7 +98,8 @@ func info(c *conn, args []string) {
 	values["loading"] = either(s.under(Loading), 1, 0)
 	var sections []string
 	for _, section := range infoSections {
-		if len(args) == 1 || wants(section.title) || slices.ContainsFunc(whole, wants) {
+		byDefault := (len(args) == 1 || wants("default")) && section.title != "Commandstats"
+		if byDefault || wants(section.title) || wants("all") || wants("everything") {
 			sections = append(sections, s.formatInfo(section, values))
 		}
 	}
@@ -109,6 +111,8 @@ func (s *server) formatInfo(section infoSection, values map[string]any) string {
 	switch section.title {
 	case "Replication":
 		text = append(text, s.replicationInfo()+s.replicaInfo()...)
+	case "Commandstats":
+		text = append(text, s.commandInfo()...)
 	case "Keyspace":
 		text = append(text, s.keyspaceInfo()...)
 	}
@@ -139,6 +143,16 @@ func (s *server) infoValues() map[string]any {
 		"second_repl_offset": either(s.life.formerReplicationID == "", -1, s.life.formerEnd),
 		"evicted_keys":       s.life.evictions,
 	}
+}
+
+func (s *server) commandInfo() string {
+	var lines []string
+	for cmd, calls := range s.life.calls { // order-free: the lines are sorted
+		lines = append(lines, fmt.Sprintf(
+			"cmdstat_%s:calls=%d,usec=0,usec_per_call=0.00,rejected_calls=0,failed_calls=0\r\n", cmd.name, calls))
+	}
+	slices.Sort(lines)
+	return strings.Join(lines, "")
 }
 
 func (s *server) keyspaceInfo() (text string) {

@@ -72,3 +72,26 @@ func TestInfoFollowsTheServer(t *testing.T) {
 	check("INFO persistence", "Persistence.loading", "1")
 	check("INFO", "Persistence.loading", "1")
 }
+
+func TestInfoCountsCalls(t *testing.T) {
+	b := newBench(t, config{})
+	check := func(request, command, want string) {
+		t.Helper()
+		calls, _, _ := strings.Cut(infoOf(b.do(request))["Commandstats.cmdstat_"+command], ",")
+		if calls != want {
+			t.Errorf("%s: %s has %q, want %q", request, command, calls, want)
+		}
+	}
+	for _, request := range []string{"FLUSHDB", "MULTI", "FLUSHDB", "EXEC", `EVAL "redis.call('FLUSHDB')" 0`} {
+		b.do(request)
+	}
+	check("INFO commandstats", "flushdb", "calls=3")
+	check("INFO all", "eval", "calls=1")
+	check("INFO", "flushdb", "")
+
+	b.server.Restart(false)
+	b.server.restore(b.server.dump()) // begins with FLUSHALL
+	b.conn = b.server.connect(2, &recorder{})
+	check("INFO commandstats", "flushdb", "")
+	check("INFO commandstats", "flushall", "")
+}

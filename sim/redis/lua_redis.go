@@ -63,7 +63,7 @@ func (in *interpreter) call(L *lua.LState, raise bool) int {
 		}
 		c.writeError(refusal)
 	} else {
-		c.perform(cmd, words)
+		c.performCall(cmd, words)
 		c.observe(words, 0)
 	}
 	value, _ := in.toLua(c.out)

@@ -65,7 +65,7 @@ func exec(c *conn, args []string) {
 	c.writeLen('*', len(t.queue))
 	for _, queued := range t.queue {
 		start := len(c.out)
-		c.perform(queued.cmd, queued.args)
+		c.performCall(queued.cmd, queued.args)
 		c.observe(queued.args, start)
 	}
 	c.executing = false

@@ -12,7 +12,7 @@ func TestUnsupportedIsReported(t *testing.T) {
 	for _, test := range []struct{ version, request, want string }{
 		{"", "GEOADD k 1 2 a", "the command GEOADD"},
 		{"", "COPY a b DB 1", "the option DB of COPY"},
-		{"", "INFO commandstats", `the section "commandstats" of INFO`},
+		{"", "INFO errorstats", `the section "errorstats" of INFO`},
 		{"", "SETBIT k 4000000000 1", "strings above 64 MiB"},
 		{"", "SRANDMEMBER k -9000000000", "a sample of more than 1,048,576 members"},
 		{"", "CLIENT UNBLOCK 1", "the command CLIENT UNBLOCK"},
