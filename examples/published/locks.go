@@ -46,6 +46,7 @@ func (o options) locks() []design {
 		locks = append(locks,
 			//nolint:staticcheck // the example shows its bugs
 			design{"zk/fair", "/picklock-fair", o.connectZooKeeper, constructorOf(zklock.NewFair)},
+			//nolint:staticcheck // the example compares the two
 			design{"zk/fair-repaired", "/picklock-repaired", o.connectZooKeeper, constructorOf(zklock.NewRepaired)})
 	}
 	return locks

@@ -5,7 +5,7 @@
 //	err = locks.Do(ctx, "orders", func(ctx context.Context, token int64) error { ... })
 //
 // A Locker runs locker.go, connect.go and the packages in internal, and none of the other locks' code. It is
-// "zk/locker" in the catalogue, which has five more:
+// "zk/locker" in the catalogue, which has five more for study:
 //
 //   - [Fair], "zk/fair": the published fair lock on a queue of sequential nodes with watches, with its faults.
 //   - [Polling], "zk/polling": the simple lock that it was written to improve on: one node, and everybody tries.

@@ -9,8 +9,8 @@ import (
 	"github.com/picklock-dev/picklock/impl"
 )
 
-// Repaired is a fair reentrant lock with the nodes and calls of [Fair] and without its faults. Both may share a
-// directory: node names are made and ordered alike, as long as one prefix is used.
+// Repaired is a fair reentrant lock for study, with the nodes and calls of [Fair] and without its faults. Both may
+// share a directory: node names are made and ordered alike, as long as one prefix is used.
 //
 // What it does differently:
 //
@@ -61,8 +61,9 @@ func repairedEntry() impl.Entry {
 	}
 }
 
-// NewRepaired makes a handle on the repaired lock. It asks nothing of the server yet.
-func NewRepaired(env impl.Environment, settings impl.Settings) (*Repaired, error) {
+// Deprecated: NewRepaired makes a handle on a lock for study, which can admit a second holder behind a follower that
+// catches up. Use [Connect].
+func NewRepaired(env impl.Environment, settings impl.Settings) (*Repaired, error) { //nolint:revive // deprecated
 	site, err := newSite(repairedEntry(), env, settings)
 	if err != nil {
 		return nil, err

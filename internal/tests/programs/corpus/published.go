@@ -15,7 +15,7 @@ var publishedQueue = &design{name: "published-queue", lock: func(bug string) pic
 			lock, err := zklock.NewFair(m.Environment(), settings) //nolint:staticcheck // its bugs are the subject
 			return picklock.Of(lock), err
 		}
-		lock, err := zklock.NewRepaired(m.Environment(), settings)
+		lock, err := zklock.NewRepaired(m.Environment(), settings) //nolint:staticcheck // the twin of that lock
 		return picklock.Of(lock), err
 	}}
 }}
