@@ -35,4 +35,7 @@ type Status struct {
 	Token int64
 	// Waiters is the number of calls in the server's queue, without the holder.
 	Waiters int
+	// Wait is for how long a Redis Locker still refuses the lock although nobody holds it, at most. If no acquire has
+	// started that wait yet, it is the whole length. It is always 0 on ZooKeeper.
+	Wait time.Duration
 }

@@ -29,15 +29,16 @@ var (
 )
 
 // ErrGracePeriod means that a call has found the lock free, but that a former holder may still be at work; see
-// [Locker] and [WithGrace]. Nobody need be doing the work, so a periodic job should try again. It matches [ErrTaken].
-var ErrGracePeriod = backend.ErrGracePeriod
+// [Locker] and [WithGrace]. Nobody need be doing the work, so it does not match [ErrTaken]. The error says how long the
+// wait still takes; repeat the call then.
+var ErrGracePeriod = locker.ErrGracePeriod
 
 // Locker provides named locks on one Redis server, behind Sentinel, or on a Redis Cluster. The locks are fair, renewed,
 // fenced, and reentrant through the context. A Locker is safe for concurrent use; a program needs only one.
 //
-// A server may have lost a holder's key when it has started, been promoted or replaced another, or by an eviction. A
-// free lock is then not granted for up to one lease, and TryAcquire returns ErrGracePeriod. Evictions of other keys
-// cost nothing, except in cluster mode: there a shard grants no free lock while it keeps evicting.
+// A server may have lost a holder's key when it has started, been promoted or replaced another, or by a flush or an
+// eviction. A free lock is then not granted for up to one lease, and TryAcquire returns ErrGracePeriod. Evictions of
+// other keys cost nothing, except in cluster mode: there a shard grants no free lock while it keeps evicting.
 //
 // A paused holder, or a former primary that goes on, can still let two holders overlap. Send the fencing token with
 // each write, and have the resource reject tokens below the highest that it has seen.
@@ -84,8 +85,8 @@ func WithReplicas(n int) Option { return func(c *config) { c.Replicas = n } }
 func WithGrace(grace time.Duration) Option { return func(c *config) { c.Grace = grace } }
 
 // WithoutRecoveryWait grants a free lock at once, even if the server may just have lost its key. A restart, a
-// failover or an eviction can then admit a second holder. It is meant for tests with a new server. It does not affect
-// WithGrace.
+// failover, a flush or an eviction can then admit a second holder. It is meant for tests with a new or flushed server.
+// It does not affect WithGrace.
 func WithoutRecoveryWait() Option { return func(c *config) { c.NoRecoveryWait = true } }
 
 // WithPrefix sets the prefix of all keys and channels, by default "picklock:". Only Lockers with the same prefix
@@ -93,7 +94,7 @@ func WithoutRecoveryWait() Option { return func(c *config) { c.NoRecoveryWait = 
 func WithPrefix(prefix string) Option { return func(c *config) { c.Prefix = prefix } }
 
 // WithLogger reports failed renewals and releases, lost holds, waits and retries as warnings. Without it, slog.Default
-// gets one warning for each kind of refusal that no holder explains, and one if the server allows no recovery wait.
+// gets one warning for each kind of refusal that no holder explains, and one if the server lacks INFO in scripts.
 func WithLogger(logger *slog.Logger) Option { return func(c *config) { c.options.Logger = logger } }
 
 // WithoutReentry makes a call that has the context of a hold wait like any other. Goroutines that share that context
@@ -183,7 +184,8 @@ func (l *Locker) TryAcquire(ctx context.Context, name string) (impl.Hold, error)
 	return l.core.TryAcquire(ctx, name)
 }
 
-// Inspect reports who holds the named lock and how many calls wait for it. It makes one request and changes nothing.
+// Inspect reports who holds the named lock, how many calls wait for it, and for how long it gives ErrGracePeriod. It
+// changes nothing. It makes one request, and in cluster mode a second one for the time of a recovery wait.
 func (l *Locker) Inspect(ctx context.Context, name string) (Status, error) {
 	return l.core.Inspect(ctx, name, l.backend.Inspect)
 }

@@ -136,7 +136,7 @@ func TestRefusedCallLeavesTheFormerHoldersEntry(t *testing.T) {
 		g.cutOffHolder("job")
 		g.Del("picklock:{job}")
 		refused, _ := g.process()
-		if _, err := refused.TryAcquire(t.Context(), "job"); !errors.Is(err, ErrTaken) {
+		if _, err := refused.TryAcquire(t.Context(), "job"); !errors.Is(err, ErrGracePeriod) {
 			t.Errorf("got %v", err)
 		}
 		succeed(t, refused.Close()) // waits for the cleanup
@@ -192,9 +192,10 @@ func TestImpatientCallsGetThroughTheGracePeriod(t *testing.T) {
 				for began := time.Now(); time.Since(began) < testGrace; time.Sleep(700 * time.Millisecond) {
 					asked := time.Now()
 					_, err := try(t, locks)
-					if !errors.Is(err, ErrGracePeriod) || !errors.Is(err, ErrTaken) || time.Since(asked) > time.Millisecond {
+					if !errors.Is(err, ErrGracePeriod) || errors.Is(err, ErrTaken) || time.Since(asked) > time.Millisecond {
 						t.Fatalf("got %v after %v", err, time.Since(asked))
 					}
+					wantTimeLeft(t, err, testGrace-asked.Sub(began))
 				}
 				hold, err := try(t, locks)
 				succeed(t, err)

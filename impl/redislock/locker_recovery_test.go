@@ -24,16 +24,27 @@ type eventfulLink struct {
 	*link
 	runID, started, history, evictions atomic.Int64
 	promoted, replica, clusterMode     atomic.Bool
+	flushes                            atomic.Int64
+	refusesInfo, refusesRecord         atomic.Bool
 }
 
 func newEventfulLink(l *link) *eventfulLink {
 	e := &eventfulLink{link: l}
 	succeed(l.t, l.client(0).Ping(l.t.Context()).Err()) // starts the server
-	l.Server().SetPreHook(func(peer *server.Peer, command string, _ ...string) bool {
-		if command == "INFO" {
+	l.Server().SetPreHook(func(peer *server.Peer, command string, args ...string) bool {
+		switch {
+		case command == "INFO" && e.refusesInfo.Load():
+			peer.WriteError("ERR The user executing the script can't run this command or subcommand")
+		case command == "INFO":
 			peer.WriteBulk(e.info())
+		case command == "HELLO":
+			peer.WriteError("ERR unknown command 'HELLO'") // so that no script recognizes miniredis
+		case e.refusesRecord.Load() && len(args) > 0 && args[0] == recordKey:
+			peer.WriteError("ERR script tried accessing undeclared key")
+		default:
+			return false
 		}
-		return command == "INFO"
+		return true
 	})
 	return e
 }
@@ -70,9 +81,9 @@ func (e *eventfulLink) info() string {
 		role = "slave"
 	}
 	return fmt.Sprintf("redis_mode:%s\r\nrun_id:%012d%028d\r\nuptime_in_seconds:%d\r\nevicted_keys:%d\r\nrole:%s\r\n"+
-		"master_replid:%012d%028d\r\nsecond_repl_offset:%d\r\n",
+		"master_replid:%012d%028d\r\nsecond_repl_offset:%d\r\ncmdstat_flushdb:calls=%d,rejected_calls=1\r\n",
 		mode, e.runID.Load(), 0, time.Now().Unix()-e.started.Load(), e.evictions.Load(), role,
-		e.history.Load(), 0, offset)
+		e.history.Load(), 0, offset, e.flushes.Load())
 }
 
 func (e *eventfulLink) restart() {
@@ -246,7 +257,8 @@ func TestShortCallsOnAnEvictingClusterSayWhy(t *testing.T) {
 		}
 		time.Sleep(time.Hour)
 		e.evict()
-		if err := e.tryOnce("report"); errors.Is(err, ErrTaken) || !strings.Contains(fmt.Sprint(err), "keeps evicting") {
+		if err := e.tryOnce("report"); errors.Is(err, ErrGracePeriod) || errors.Is(err, ErrTaken) ||
+			!strings.Contains(fmt.Sprint(err), "keeps evicting") {
 			t.Errorf("an hourly job gets %v", err)
 		}
 		time.Sleep(defaultLease)
@@ -305,7 +317,7 @@ func wantLog(t *testing.T, log *bytes.Buffer, text string) {
 	}
 }
 
-func TestServerWithoutInfoIsLoggedOnce(t *testing.T) {
+func TestMiniredisHasNoRecoveryWait(t *testing.T) {
 	for want, info := range map[string]string{
 		"refuses INFO":             "", // as miniredis does
 		"field=second_repl_offset": "run_id:1\r\nuptime_in_seconds:1\r\nevicted_keys:0\r\nmaster_replid:2\r\n",

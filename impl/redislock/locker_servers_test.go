@@ -212,8 +212,7 @@ func TestLockerNeedsOnlyTheListedCommands(t *testing.T) {
 		return "user " + name + " on >secret ~picklock:* resetchannels " + lockerCommands + " " + rights
 	}
 	server := realserver.NewNetwork(t).Redis(user("listed", "&picklock:* +publish +subscribe"), user("mute", ""),
-		user("earlier", "-exists"), user("timeless", "-time"), user("uninformed", "-info"),
-		user("narrow", "resetkeys ~picklock:{* ~picklock:recovery"))
+		user("earlier", "-exists"), user("timeless", "-time"), user("uninformed", "-info"))
 	lockers := map[string]*Locker{}
 	for _, name := range []string{"listed", "mute", "earlier", "timeless"} {
 		options := redis.UniversalOptions{Addrs: []string{server.Direct}, Username: name, Password: "secret"}
@@ -225,14 +224,12 @@ func TestLockerNeedsOnlyTheListedCommands(t *testing.T) {
 		t.Errorf("without TIME: %v", err)
 	}
 
-	// The server is new, so a Locker with default options waits if it may read INFO.
-	for name, want := range map[string]error{"listed": ErrGracePeriod, "narrow": ErrGracePeriod, "uninformed": nil} {
+	// The server is new, so a Locker with default options waits.
+	for _, name := range []string{"listed", "uninformed"} {
 		options := redis.UniversalOptions{Addrs: []string{server.Direct}, Username: name, Password: "secret"}
-		hold, err := newLocker(t, connect(t, options), patientLease, withRecoveryWait).TryAcquire(t.Context(), "d"+name)
-		if !errors.Is(err, want) {
-			t.Errorf("%s on a new server: got %v, want %v", name, err, want)
-		} else if err == nil {
-			succeed(t, hold.Release(t.Context()))
+		_, err := newLocker(t, connect(t, options), patientLease, withRecoveryWait).TryAcquire(t.Context(), "d"+name)
+		if !errors.Is(err, ErrGracePeriod) {
+			t.Errorf("%s on a new server: %v", name, err)
 		}
 	}
 

@@ -85,6 +85,7 @@ func TestLockerRollingUpgrade(t *testing.T) {
 	for replicas := range 2 {
 		t.Run(fmt.Sprint("replicas=", replicas), func(t *testing.T) {
 			servers.Primary.Do("FLUSHALL")
+			servers.Primary.Do("CONFIG", "RESETSTAT")                                        // or the flush would cost a wait
 			servers.Primary.Do("HSET", recoveryKey, servers.Primary.Info("run_id"), "0 1 0") // its start was seen long ago
 			f := newMixedFleet(t, program, servers.Primary.Direct, replicas)
 

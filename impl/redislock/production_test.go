@@ -68,7 +68,7 @@ func serve(ctx context.Context, options *redis.Options, work func(context.Contex
 
 func runUnlessTaken(ctx context.Context, locks *redislock.Locker, work func(context.Context, int64) error) (err error) {
 	hold, err := locks.TryAcquire(ctx, "report")
-	for errors.Is(err, redislock.ErrGracePeriod) { // it also matches ErrTaken, so test it first
+	for errors.Is(err, redislock.ErrGracePeriod) {
 		select {
 		case <-time.After(time.Second):
 		case <-ctx.Done():
@@ -87,8 +87,10 @@ func runUnlessTaken(ctx context.Context, locks *redislock.Locker, work func(cont
 
 func TestProductionExample(t *testing.T) {
 	redislock.OnEachServer(t, func(t *testing.T, client *redis.Client) {
-		// The examples have the default options, with which they would wait for a new server. miniredis has no ACL.
+		// The examples have the default options, with which they would wait for a new server. Without INFO they
+		// accept this header of a record that has always been complete. miniredis has no ACL.
 		_ = client.Do(t.Context(), "ACL", "SETUSER", "default", "-info").Err()
+		client.ZAdd(t.Context(), "picklock:unreleased-holds", redis.Z{Member: "- - 0 -"})
 		locks, err := redislock.New(client)
 		if err != nil {
 			t.Fatal(err)

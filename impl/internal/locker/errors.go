@@ -15,6 +15,12 @@ var (
 	ErrReleased = errors.New("the hold was released")
 )
 
+// ErrGracePeriod is the refusal of a lock that has no holder. Only redislock returns and documents it.
+var ErrGracePeriod = errors.New("the lock waits for a former holder that may still be at work")
+
+// refused reports whether the server has said that the caller cannot have the lock now.
+func refused(err error) bool { return errors.Is(err, ErrTaken) || errors.Is(err, ErrGracePeriod) }
+
 var (
 	errEmptyName = errors.New("the name is empty; give the lock a name")
 	errExpired   = errors.New("it was not renewed before its deadline")

@@ -39,13 +39,13 @@ func (h *Handle) Lock(ctx context.Context) error { return h.enter(ctx, h.locker.
 // TryLock calls TryAcquire.
 func (h *Handle) TryLock(ctx context.Context) (bool, error) {
 	err := h.enter(ctx, h.locker.TryAcquire)
-	if errors.Is(err, ErrTaken) {
+	if refused(err) {
 		return false, nil
 	}
 	return err == nil, err
 }
 
-// TryLockFor calls Acquire with a timeout. A timeout is an error, unless the backend knew that the lock was taken.
+// TryLockFor calls Acquire with a timeout. A timeout is an error, unless the server had refused the lock.
 func (h *Handle) TryLockFor(ctx context.Context, wait time.Duration) (bool, error) {
 	if wait <= 0 {
 		return h.TryLock(ctx)
@@ -53,7 +53,7 @@ func (h *Handle) TryLockFor(ctx context.Context, wait time.Duration) (bool, erro
 	limited, cancel := h.locker.runtime.withTimeout(ctx, wait)
 	defer cancel()
 	err := h.Lock(limited)
-	if errors.Is(err, ErrTaken) && ctx.Err() == nil {
+	if refused(err) && ctx.Err() == nil {
 		return false, nil
 	}
 	return err == nil, err

@@ -18,8 +18,9 @@ import (
 // Backend is the protocol of one kind of server. It is called from many goroutines.
 type Backend interface {
 	// Acquire obtains the lock. With wait it queues and retries after transient errors; without, it makes one attempt
-	// and may return ErrTaken. As soon as ctx ends it returns why it was waiting: ErrTaken, a transient error, or else
-	// the error of ctx. After any error it removes what it may have left on the server, through Runtime.Retry.
+	// and may return a refusal: ErrTaken or ErrGracePeriod. As soon as ctx ends it returns why it was waiting: a
+	// refusal, a transient error, or else the error of ctx. After any error it removes what it may have left on the
+	// server, through Runtime.Retry.
 	Acquire(ctx context.Context, name string, wait bool) (*Grant, error)
 	// Close frees the connections. It is called once, after Runtime.Context has ended. That is after Locker.Close has
 	// returned if a Do was still running.

@@ -38,7 +38,7 @@ func mutexOf(locks acquirer, name string) picklock.Mutex {
 		Lock: func(ctx context.Context) error { return enter(ctx, locks.Acquire) },
 		TryLock: func(ctx context.Context) (bool, error) {
 			err := enter(ctx, locks.TryAcquire)
-			if errors.Is(err, redislock.ErrTaken) {
+			if errors.Is(err, redislock.ErrTaken) || errors.Is(err, redislock.ErrGracePeriod) {
 				return false, nil
 			}
 			return err == nil, err

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -107,7 +106,7 @@ func New(r *locker.Runtime, env impl.Environment, c Config, lockKey func(string)
 	b.servers.lease = goredis.Millis(c.Lease)
 	b.servers.text = b.servers.lease
 	if c.NoRecoveryWait || c.Grace > 0 {
-		b.servers.turnOff()
+		b.servers.stopIdentifying(false)
 	}
 	b.admission.client = c.Pool
 	b.wakeups = newWakeups(r, c.Prefix+id)
@@ -145,26 +144,4 @@ func (b *Backend) Close() error {
 	b.leftovers.close()
 	b.wakeups.removeAll()
 	return nil
-}
-
-// Inspect reports who holds a name and how many wait.
-func (b *Backend) Inspect(ctx context.Context, name string) (impl.Status, error) {
-	keys := Keys(b.lockKey(name))
-	reply, err := call(ctx, b, func(ctx context.Context) (any, error) {
-		return b.scripts.inspect.Run(ctx, b.redis, keys[:3])
-	}, nil)
-	if err != nil {
-		return impl.Status{}, err
-	}
-	fields, _ := reply.([]any)
-	if len(fields) != 2 {
-		return impl.Status{}, fmt.Errorf("unexpected reply to %s: %v", b.scripts.inspect.Name, reply)
-	}
-	value, _ := fields[0].(string)
-	waiters, _ := fields[1].(int64)
-	id, token, _ := strings.Cut(value, " ")
-	status := impl.Status{Held: value != "", Waiters: int(waiters)}
-	_, status.Holder, _ = strings.Cut(id, "@")
-	status.Token, _ = strconv.ParseInt(token, 10, 64) // 0 for a free lock
-	return status, nil
 }

@@ -50,6 +50,7 @@ type position struct {
 	ttl  time.Duration
 	rank int64
 	poll bool
+	wait time.Duration // what is left of a recovery wait, at most
 }
 
 var errKeyGone = errors.New("its key on Redis is gone or has another owner")
@@ -102,7 +103,7 @@ func (c *claim) send(ctx context.Context, s *goredis.Script, args ...any) (scrip
 	}
 	reply, report := splitReport(reply)
 	c.noteReport(ctx, report)
-	return scriptReply{value: reply, report: report, resent: server.Resent, returned: true}, err
+	return scriptReply{value: reply, report: report, resent: server.Resent, returned: true}, c.explainRefusal(err)
 }
 
 // attempt asks for the lock once, and again if it has met a new server or a recovery wait is over. A refusal is
@@ -122,10 +123,11 @@ func (c *claim) attempt(ctx context.Context, wait bool) (*locker.Grant, position
 	}
 	c.took, c.refused = c.runtime.Clock.Since(c.sent), true
 	c.noteRoundTrip(c.took)
-	at := position{time.Duration(n[0]) * time.Millisecond, n[1], n[2] == 1}
+	at := position{time.Duration(n[0]) * time.Millisecond, n[1], n[2] == 1, reply.report.blocked}
 	if reply.report.blocked == 0 || at.rank > 0 { // the first waiter keeps the time for the others
-		if reply.report.cause == unknownServer {
-			_ = c.meetServer(ctx, reply.report) // the refusal stands, and the next script reports the server again
+		// This starts the wait. If it fails, the refusal stands, and the next script reports the server again.
+		if reply.report.cause == unknownServer || reply.report.cause == serverEvent && at.rank == 0 {
+			_, _ = c.recoveryRefusal(ctx, reply.report)
 		}
 		return nil, at, locker.ErrTaken
 	}

@@ -5,14 +5,12 @@ import (
 	"fmt"
 	"strconv"
 	"sync"
+	"time"
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/internal/locker"
 	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
-
-// ErrGracePeriod is the refusal of a free lock during the recovery wait or a grace period.
-var ErrGracePeriod = fmt.Errorf("%w: a former holder may be at work until the grace period ends", locker.ErrTaken)
 
 // endedTick is a tick of the ledger in which no further renewal can happen; see ledger.go.
 type endedTick struct {
@@ -24,7 +22,7 @@ type endedTick struct {
 type grace struct {
 	ledger        string // its key; "" without a grace period
 	enter, settle *goredis.Script
-	settling      sync.Map // has each endedTick whose grace period is running
+	settling      sync.Map // for each endedTick whose grace period is running, the time at which that ends
 }
 
 // useLedger replaces the scripts and the confirmation of a grant by those that keep the ledger.
@@ -64,7 +62,11 @@ func (c *claim) readEntry(reply any) error {
 		tick.epoch, _ = fields[1].(string)
 		tick.number, _ = fields[2].(int64)
 	}
-	begun := tick.epoch != "" && c.settleLater(tick)
+	var end time.Time
+	var begun bool
+	if tick.epoch != "" {
+		end, begun = c.settleLater(tick)
+	}
 	switch {
 	case status == entered:
 		return nil
@@ -72,7 +74,7 @@ func (c *claim) readEntry(reply any) error {
 		if begun {
 			c.runtime.WarnByDefault("lock waits for a former holder to stop", "lock", c.name, "grace", c.Grace)
 		}
-		return ErrGracePeriod
+		return refusalFor(c.runtime.Clock.Until(end))
 	case status == infoForbidden:
 		return goredis.ErrNoInfo
 	case renewalError(reply, nil) == errKeyGone:
@@ -81,20 +83,22 @@ func (c *claim) readEntry(reply any) error {
 	return fmt.Errorf("unexpected reply to %s: %v", c.enter.Name, reply)
 }
 
-// settleLater settles a tick after a grace period, and reports false if that was planned before. The period outlives
-// the call that begins it, or callers with short timeouts would never get the lock.
-func (b *Backend) settleLater(tick endedTick) bool {
-	if _, planned := b.settling.LoadOrStore(tick, nil); planned {
-		return false
-	}
+// settleLater settles a tick after a grace period, unless that was planned before. The period outlives the call that
+// begins it, or callers with short timeouts would never get the lock.
+func (b *Backend) settleLater(tick endedTick) (end time.Time, begun bool) {
 	r := b.runtime
+	end = r.Clock.Now().Add(b.Grace)
+	earlier, planned := b.settling.LoadOrStore(tick, end)
+	if planned {
+		return earlier.(time.Time), false
+	}
 	r.Go(func() {
 		defer b.settling.Delete(tick)
 		if impl.Sleep(r.Context, r.Clock, b.Grace) == nil && b.settleWithRetries(tick) {
 			b.wakeups.wakeAll()
 		}
 	})
-	return true
+	return end, true
 }
 
 // settleWithRetries gives up after a further grace period. The next winner then begins a new one.

@@ -83,6 +83,15 @@ end
 return {1}
 `
 
+// inspectLedger is the part of inspectScript that applies the rule of enterScript, unless the holder has entered.
+const inspectLedger = `
+  local server, settled, entry = unpack(redis.call('HMGET', KEYS[4], 'server', 'settled', '=' .. KEYS[1]))
+  local owner, renewed = string.match(entry or '', '^([^ ]+) (%d+)$')
+  local present = (info('server', 'run_id:') or '') .. ' ' .. (info('replication', 'master_replid:') or '')
+  local entered = owner and owner == string.match(holder or '', '^[^ ]+')
+  graceIsDue = not entered and (server ~= present or not settled or owner and tonumber(renewed) > tonumber(settled))
+`
+
 // settleScript settles the tick ARGV[2] of the epoch ARGV[1], and removes the entries that this makes obsolete from one
 // page of the ledger KEYS[1]. ARGV[3] is the cursor of that page. It returns the next cursor, or 0 at the end. Only the
 // first Locker to settle a tick reads the entries.

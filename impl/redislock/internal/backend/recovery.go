@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/picklock-dev/picklock/impl/internal/locker"
 	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
@@ -18,8 +19,9 @@ import (
 // any other key costs nothing.
 //
 // A record that is missing or comes from another server may lack holds, so each caller waits for its own lease from the
-// time at which a script has found that. If the server was never promoted and has evicted nothing, the lease counts
-// from its start instead. A healthy server that has replaced another looks the same; servers.go recognizes it.
+// time at which a script has found that. This needs no INFO. But where INFO shows that nothing was lost since the
+// server's start, the lease counts from that start, so that a first use does not wait. A healthy server that has
+// replaced another looks the same; servers.go recognizes it.
 //
 // Where the scripts cannot reach the record, they rely on the server's state in INFO: its replication ID, which a start
 // and a promotion change, and its number of evictions. They grant if the server is healthy, or if the Locker lists
@@ -32,10 +34,11 @@ type cause string
 const (
 	infoRefused   cause = "refused"
 	fieldMissing  cause = "missing"
-	unknownServer cause = "unknown"    // the Locker knows other servers, and this one may have replaced one of them
-	serverEvent   cause = "event"      // a server without a record is not healthy
-	newRecord     cause = "new record" // the record has not been complete for a lease
-	lostKey       cause = "lost key"   // the record has a hold whose key is gone
+	unreachable   cause = "unreachable" // a Locker without INFO has met a shard that cannot reach the record
+	unknownServer cause = "unknown"     // the Locker knows other servers, and this one may have replaced one of them
+	serverEvent   cause = "event"       // a server without a record is not healthy
+	newRecord     cause = "new record"  // the record has not been complete for a lease
+	lostKey       cause = "lost key"    // the record has a hold whose key is gone
 )
 
 // report is what a script says beside its result.
@@ -45,7 +48,7 @@ type report struct {
 	// Locker has listed it.
 	state string
 	// detail is the server's name in the recovery script, which begins with its run ID. With infoRefused it is the error,
-	// and with fieldMissing the field.
+	// with fieldMissing the field, and with unreachable the key.
 	detail  string
 	blocked time.Duration // for how long the cause keeps a free lock from being granted; 0 if it has prevented nothing
 }
@@ -74,36 +77,57 @@ func splitReport(reply any) (result any, r report) {
 
 // noteReport does what a report asks for without a further request.
 func (c *claim) noteReport(ctx context.Context, r report) {
-	const unprotected = ", so a restart, a failover or an eviction can admit a second holder; "
-	switch {
-	case r.cause == infoRefused:
-		c.giveUpRecovery("redislock: Redis refuses INFO in scripts"+unprotected+
-			"allow INFO if the service lets you, or check tokens and pass WithoutRecoveryWait", "error", r.detail)
-	case r.cause == fieldMissing:
-		c.giveUpRecovery("redislock: the server's INFO lacks a field"+unprotected+
-			"check tokens and pass WithoutRecoveryWait", "field", r.detail)
-	case r.state != "" && r.cause != unknownServer:
+	c.noteMissingInfo(r)
+	if r.state != "" && r.cause != unknownServer {
 		_, address := c.nodeOf(ctx, r)
 		c.servers.add(c.newKnownServer(r, address), nil)
 	}
 }
 
-// giveUpRecovery keeps the scripts from asking again, since Redis logs each refusal as a violation of the ACL.
-func (b *Backend) giveUpRecovery(warning string, args ...any) {
-	wasOn := b.servers.turnOff()
-	if wasOn {
-		b.runtime.WarnByDefault(warning, args...)
+// noteMissingInfo keeps the scripts from asking again, since Redis logs each refusal as a violation of the ACL.
+func (b *Backend) noteMissingInfo(r report) {
+	problem, label, advice := "", "", "check tokens"
+	switch r.cause {
+	case infoRefused:
+		problem, label = "Redis refuses INFO in scripts", "error"
+		advice = "allow INFO if the service lets you, or check tokens"
+	case fieldMissing:
+		problem, label = "the server's INFO lacks a field", "field"
+	case unreachable:
+		problem, label = "a script cannot reach the record of holds", "key"
+	default:
+		return
 	}
+	changed := b.servers.stopIdentifying(r.recorded())
+	if !changed {
+		return
+	}
+	events := "a failover or a restart from an old snapshot"
+	if !r.recorded() {
+		events, advice = "a restart, a failover or an eviction", advice+" and pass WithoutRecoveryWait"
+	}
+	b.runtime.WarnByDefault(fmt.Sprintf("redislock: %s, so %s can admit a second holder; %s", problem, events, advice),
+		label, r.detail)
 }
 
-var (
-	// errAfterEviction names the setting, since a call that is shorter than a lease cannot tell whether evictions go on.
-	errAfterEviction = fmt.Errorf("%w; the server has evicted keys, and each eviction starts that period again "+
-		"unless maxmemory-policy is noeviction", ErrGracePeriod)
-	// errEvicting does not match ErrTaken, so that a job that tries once does not skip all its runs without an error.
-	errEvicting = errors.New("the server keeps evicting keys, which can include those of held locks; " +
-		"give the locks a server that does not evict, or one that is not in cluster mode")
-)
+// explainRefusal names the record of holds if an ACL has refused it, since Redis does not say which key it was.
+func (b *Backend) explainRefusal(err error) error {
+	if goredis.UndeclaredKeyForbidden(err) {
+		return fmt.Errorf("the ACL forbids the key %s; let all Lockers of the prefix read and write it: %w",
+			b.Prefix+recordSuffix, err)
+	}
+	return err
+}
+
+// errEvicting does not match ErrGracePeriod, so that a job that repeats its try does not do so forever.
+var errEvicting = errors.New("the server keeps evicting keys, which can include those of held locks; " +
+	"give the locks a server that does not evict, or one that is not in cluster mode")
+
+// refusalFor returns ErrGracePeriod with the time that is left.
+func refusalFor(left time.Duration) error {
+	left = max(left, time.Millisecond).Round(time.Millisecond)
+	return fmt.Errorf("%w; repeat the call when that wait ends, within %v", locker.ErrGracePeriod, left)
+}
 
 // recoveryRefusal makes the requests that a report asks for. It returns nil if the caller may ask again at once, and
 // otherwise the reason and the time that is left.
@@ -115,13 +139,13 @@ func (c *claim) recoveryRefusal(ctx context.Context, r report) (time.Duration, e
 		return c.eventRefusal(ctx, r)
 	case newRecord:
 		c.logWait("free locks wait for one lease, because Redis has started, been promoted or replaced, "+
-			"or may have evicted the record of holds", r.blocked)
+			"or lacks the record of holds", r.blocked)
 	case lostKey:
 		c.logWait("a free lock waits for its former holder to stop, because Redis has lost its key", r.blocked)
 	default:
 		return 0, nil
 	}
-	return r.blocked, ErrGracePeriod
+	return r.blocked, refusalFor(r.blocked)
 }
 
 // eventRefusal is recoveryRefusal for a server without a record. Once a state has lasted, later scripts grant in it.
@@ -130,14 +154,10 @@ func (c *claim) eventRefusal(ctx context.Context, r report) (time.Duration, erro
 	if err != nil {
 		return 0, err
 	}
-	keys, arguments := []string{c.Prefix + recoverySuffix}, []string{r.detail, r.evictions(), goredis.Millis(c.Lease)}
 	replaced, found := c.servers.replacedBy(r.process())
-	if !replaced.IsZero() {
-		arguments = append(arguments, goredis.Millis(c.runtime.Since(replaced)))
-	}
 	n, err := call(ctx, c.Backend, func(ctx context.Context) ([]int64, error) {
 		defer slot.release()
-		return c.scripts.recovery.Numbers(ctx, c.redis, 3, keys, arguments...)
+		return c.runRecovery(ctx, c.scripts.recovery, r, replaced)
 	}, nil)
 	if err != nil && !replaced.IsZero() && c.hasOutlastedLease(found) { // an ACL may forbid the hash too
 		c.servers.markSafe(r.process(), "", replaced)
@@ -153,14 +173,25 @@ func (c *claim) eventRefusal(ctx context.Context, r report) (time.Duration, erro
 		return 0, nil
 	case r.evictions() == "0":
 		c.logWait("free locks wait for one lease, because Redis has started, been promoted or replaced", left)
-		return left, ErrGracePeriod
+		return left, refusalFor(left)
 	}
 	c.logWait("free locks wait until Redis has evicted no key for one lease, "+
 		"because it is in cluster mode or refuses the record of holds", left)
 	if evicting && c.mailbox.signal == nil {
 		return 0, errEvicting
 	}
-	return left, errAfterEviction
+	// A call that is shorter than a lease cannot tell whether evictions go on, so the error names the setting.
+	return left, fmt.Errorf("%w; the server has evicted keys, and each eviction starts the wait again "+
+		"unless maxmemory-policy is noeviction", refusalFor(left))
+}
+
+// runRecovery runs the recovery script, or its inspection, for the server of a report; see knownServer.replaced.
+func (b *Backend) runRecovery(ctx context.Context, s *goredis.Script, r report, replaced time.Time) ([]int64, error) {
+	arguments := []string{r.detail, r.evictions(), goredis.Millis(b.Lease)}
+	if !replaced.IsZero() {
+		arguments = append(arguments, goredis.Millis(b.runtime.Since(replaced)))
+	}
+	return s.Numbers(ctx, b.redis, 3, []string{b.Prefix + recoverySuffix}, arguments...)
 }
 
 // logWait logs a wait, unless the one that was logged before is still running.

@@ -98,10 +98,12 @@ end
 `
 
 // acquireInTurn grants the lock if it is the caller's turn, and otherwise keeps the caller's place. A refusal
-// identifies the server too, so that a Locker that has only waited notices a replacement.
+// identifies the server too, so that a Locker that has only waited notices a replacement. It also reads the record, so
+// that a recovery wait runs while a dead holder's key expires.
 const acquireInTurn = `
 if redis.call('ZSCORE', ended, id) then return {0, 0, 0} end
 identify(holder)
+if holder and recorded then readRecord() end
 if mine then
   micros()
   redis.call('PEXPIRE', lock, ARGV[3])
@@ -188,28 +190,17 @@ return {0}
 // sparePrelude precedes RenewScript on a spare connection, to tell a missing key from a rival's; see errKeyUnseen.
 const sparePrelude = `if not redis.call('GET', KEYS[1]) then return {-1} end`
 
-// inspectScript returns the value of the lock key, or "", and the number of waiters that still have their places.
-const inspectScript = `
-local time = redis.call('TIME')
-local now, waiters = time[1] * 1000 + math.floor(time[2] / 1000), 0
-for _, waiter in ipairs(redis.call('ZRANGE', KEYS[2], 0, -1)) do
-  if tonumber(redis.call('HGET', KEYS[3], waiter) or 0) > now then waiters = waiters + 1 end
-end
-return {redis.call('GET', KEYS[1]) or '', waiters}
-`
-
 // holderScript returns the value of the lock key, or else the first waiter, or "". Unlike plain reads, it is never
 // routed to a replica.
 const holderScript = `return redis.call('GET', KEYS[1]) or redis.call('ZRANGE', KEYS[2], 0, 0)[1] or ''`
 
-type queueScripts struct{ acquire, release, renew, inspect, holder, recovery, replacement *goredis.Script }
+type queueScripts struct{ acquire, release, renew, holder, recovery, replacement *goredis.Script }
 
 func newQueueScripts() queueScripts {
 	return queueScripts{
 		acquire:     goredis.NewScript("the acquire script", AcquireScript),
 		release:     goredis.NewScript("the release script", releaseScript),
 		renew:       goredis.NewScript("the renewal script", RenewScript),
-		inspect:     goredis.NewScript("the inspection script", inspectScript),
 		holder:      goredis.NewScript("the holder script", holderScript),
 		recovery:    goredis.NewScript("the recovery script", recoveryScript),
 		replacement: goredis.NewScript("the replacement script", replacementScript),

@@ -20,6 +20,9 @@ import (
 // noRecoveryWait replaces the last argument of the scripts.
 const noRecoveryWait = "off"
 
+// stateWithoutInfo is the state of each server that keeps the record of holds, and that INFO does not describe.
+const stateWithoutInfo = "-:record"
+
 // maxKnownServers bounds the list that each request carries. A Cluster needs one entry for each shard.
 const maxKnownServers = 256
 
@@ -45,6 +48,8 @@ type knownServers struct {
 	// text is the last argument of the scripts: the lease, and "PROCESS STATE" for each server. An exclamation mark after
 	// the process means that its health does not count.
 	text string
+	// fixed is set once the scripts no longer identify servers; see stopIdentifying.
+	fixed bool
 	// unproven is the unknown server that the Locker is trying to meet.
 	unproven knownServer
 }
@@ -55,20 +60,27 @@ func (k *knownServers) argument() string {
 	return k.text
 }
 
-// turnOff ends the recovery wait for the rest of the Locker's life.
-func (k *knownServers) turnOff() (wasOn bool) {
+// stopIdentifying keeps the scripts from reading INFO for the rest of the Locker's life. They go on with the record of
+// holds alone, or else with no recovery wait, which is final.
+func (k *knownServers) stopIdentifying(keepRecord bool) (changed bool) {
 	k.mutex.Lock()
 	defer k.mutex.Unlock()
-	wasOn = k.text != noRecoveryWait
-	k.text, k.all = noRecoveryWait, nil
-	return wasOn
+	if k.text == noRecoveryWait || k.fixed && keepRecord {
+		return false
+	}
+	k.fixed, k.text, k.all = true, noRecoveryWait, nil
+	if keepRecord {
+		k.all = []knownServer{{process: "-", state: stateWithoutInfo, recorded: true}}
+		k.formatLocked()
+	}
+	return true
 }
 
 // add lists a server or updates its state, and forgets the processes that it has replaced.
 func (k *knownServers) add(s knownServer, replaced []string) {
 	k.mutex.Lock()
 	defer k.mutex.Unlock()
-	if k.text == noRecoveryWait {
+	if k.fixed {
 		return
 	}
 	if k.unproven.process == s.process {

@@ -43,7 +43,10 @@ func (b *Backend) await(ctx context.Context, name string) (_ *locker.Grant, resu
 			}
 			failure, failures, previous, subscribed = nil, 0, at, c.wakeups.connect() && !at.poll
 			pause, c.failingSince = c.pause(at, stalls, subscribed), time.Time{}
-		case errors.Is(err, ErrGracePeriod): // each attempt prolongs the claim's key or its place
+			if at.wait > 0 { // the waiters ahead do not have the lock either
+				err = refusalFor(at.wait)
+			}
+		case errors.Is(err, locker.ErrGracePeriod): // each attempt prolongs the claim's key or its place
 			failure, failures, c.failingSince = nil, 0, time.Time{}
 			pause = min(pause, cmp.Or(at.ttl, pause))
 		case goredis.Permanent(err):

@@ -14,10 +14,16 @@ import (
 // permanentCodes begin the error replies that refuse a user, or a key.
 var permanentCodes = []string{"NOAUTH", "WRONGPASS", "NOPERM", "DENIED", "WRONGTYPE", "CROSSSLOT"}
 
+// An ACL's refusal of a script's command, key or channel has one of these, in any case. Redis 7.2 changed the wording.
+const (
+	ScriptACLPhrase      = "the user executing the script"
+	LaterScriptACLPhrase = "acl failure in script"
+)
+
 // permanentPhrases are in the refusals that have only the code ERR.
 var permanentPhrases = []string{
 	"invalid password", "no password is set", "without any password configured", // credentials
-	"the user executing the script", "acl failure in script", // a script's command, key or channel
+	ScriptACLPhrase, LaterScriptACLPhrase,
 	"unknown command", "unknown redis command", "not allowed from script", "after non deterministic commands",
 	"db index is out of range", "select is not allowed", "cluster support disabled", // the client's options
 	"quota", "limit exceeded", // of a hosted service
@@ -54,6 +60,13 @@ func Replied(err error, codes ...string) bool {
 
 // Redirected reports whether a Cluster has named another server for the key.
 func Redirected(err error) bool { return Replied(err, "MOVED", "ASK") }
+
+// UndeclaredKeyForbidden reports whether an ACL has refused a key inside a script. Declared keys are checked before.
+func UndeclaredKeyForbidden(err error) bool {
+	reply := strings.ToLower(ErrorReply(err))
+	return strings.Contains(reply, ScriptACLPhrase+" can't access at least one of the keys") ||
+		strings.Contains(reply, LaterScriptACLPhrase+": no permissions to access a key")
+}
 
 // Permanent reports whether a retry is known to be pointless until somebody corrects the configuration or the data.
 func Permanent(err error) bool {
