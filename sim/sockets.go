@@ -64,8 +64,9 @@ func machineRefusedWrite(address string) {
 
 // machineOutsideChannel stops a machine that hands a request to the goroutines of a client that was made outside the
 // simulation, as with go-zookeeper. Those could send it after the seeds, and their reply would be fatal to the worker.
+// A channel that the client only reaches through the standard library, as that of a piped log, is not its own.
 func machineOutsideChannel() {
-	if s := appliedSeal.Load(); s != nil && lockcode.InClient(lockcode.Caller(1)) {
+	if s := appliedSeal.Load(); s != nil && lockcode.InClient(lockcode.DirectCaller(1)) {
 		s.refuse("a request to a real server")
 		runtime.Goexit()
 	}

@@ -79,10 +79,17 @@ func hasClientPrefix(function string) bool {
 }
 
 // Caller is the first frame outside the standard library, above the skip frames from the calling function on.
-func Caller(skip int) (f runtime.Frame) {
+func Caller(skip int) runtime.Frame { return callerBeyond(skip, isStandard) }
+
+// DirectCaller is like Caller, but passes over the runtime alone.
+func DirectCaller(skip int) runtime.Frame {
+	return callerBeyond(skip, func(f runtime.Frame) bool { return strings.HasPrefix(f.Function, "runtime.") })
+}
+
+func callerBeyond(skip int, isPassed func(runtime.Frame) bool) (f runtime.Frame) {
 	var callers [8]uintptr
-	for frames, more := runtime.CallersFrames(callers[:runtime.Callers(2+skip, callers[:])]), true; more; {
-		if f, more = frames.Next(); !isStandard(f) {
+	for frames, more := runtime.CallersFrames(callers[:runtime.Callers(3+skip, callers[:])]), true; more; {
+		if f, more = frames.Next(); !isPassed(f) {
 			break
 		}
 	}

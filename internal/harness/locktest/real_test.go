@@ -63,7 +63,7 @@ func (s *realServers) patterns() map[string]string {
 	}
 	return map[string]string{
 		"RealRedis": refused(s.redis.Addr()), "RealStream": refused(s.streams.Addr().String()),
-		"RealZooKeeper": refused("a request to a real server"), "RealMetrics": passes,
+		"RealZooKeeper": refused("a request to a real server"), "RealMetrics": passes, "RealLogPipe": passes,
 	}
 }
 

@@ -3,14 +3,16 @@ package locks
 import (
 	"context"
 	"io"
+	"log"
 	"net"
 	"os"
 	"testing"
 	"time"
 
 	"github.com/go-zookeeper/zk"
-	"github.com/picklock-dev/picklock"
 	"github.com/redis/go-redis/v9"
+
+	"github.com/picklock-dev/picklock"
 )
 
 // These locks use connections to real servers, which were opened before the simulation.
@@ -76,6 +78,15 @@ func TestRealStream(t *testing.T) {
 		production.stream.ReadFrom(source)
 		must(production.stream.SyscallConn()).Write(func(uintptr) bool { panic("the descriptor was handed out") })
 	})
+}
+
+// The client's logger uses a channel from outside the simulation, which leads to no server.
+func TestRealLogPipe(t *testing.T) {
+	reader, writer := io.Pipe()
+	go io.Copy(io.Discard, reader)
+	defer log.SetOutput(log.Writer())
+	log.SetOutput(writer)
+	reaches(t, func() { zk.DefaultLogger.Printf("connected") })
 }
 
 func TestRealMetrics(t *testing.T) {
