@@ -43,7 +43,11 @@ func TestReferenceIsComplete(t *testing.T) {
 	}
 	flag.VisitAll(func(f *flag.Flag) {
 		if strings.HasPrefix(f.Name, "picklock.") {
-			want("`-"+f.Name+"=", "docs/guides/go.md")
+			end := "="
+			if s, is := f.Value.(interface{ IsBoolFlag() bool }); is && s.IsBoolFlag() {
+				end = ""
+			}
+			want("`-"+f.Name+end, "docs/guides/go.md")
 		}
 	})
 }
