@@ -11,6 +11,9 @@ import (
 	"time"
 
 	"github.com/redis/go-redis/v9"
+
+	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/internal/dev/realserver"
 )
 
 // wantTimeLeft requires a refusal that no job takes for a rival, and that says when to repeat the call.
@@ -91,6 +94,22 @@ func TestRefusalByADeadHoldersKeyStartsTheWait(t *testing.T) {
 		e.FastForward(defaultLease)
 		succeed(t, e.tryOnce("job"))
 	})
+}
+
+func TestHeldLockIsRefusedByAServerThatTakesNoWrites(t *testing.T) {
+	long.ForRelease(t)
+	t.Parallel()
+	server := realserver.NewNetwork(t).Redis()
+	hold := mustAcquire(t, newLocker(t, server.Admin, patientLease), "held")
+	defer func() { succeed(t, hold.Release(t.Context())) }()
+	for setting, value := range map[string]string{"maxmemory": "1", "min-replicas-to-write": "1"} {
+		server.Do("CONFIG", "SET", setting, value)
+		_, err := newLocker(t, server.Admin, WithLease(time.Second), withRecoveryWait).TryAcquire(t.Context(), "held")
+		if !errors.Is(err, ErrTaken) {
+			t.Errorf("with %s: got %v, want ErrTaken", setting, err)
+		}
+		server.Do("CONFIG", "SET", setting, "0")
+	}
 }
 
 func TestHandleCountsAWaitAsARefusal(t *testing.T) {

@@ -99,11 +99,14 @@ end
 
 // acquireInTurn grants the lock if it is the caller's turn, and otherwise keeps the caller's place. A refusal
 // identifies the server too, so that a Locker that has only waited notices a replacement. It also reads the record, so
-// that a recovery wait runs while a dead holder's key expires.
+// that a recovery wait runs while a dead holder's key expires. A call that does not queue is refused even if the
+// server takes no writes. The Locker then does not list that server, so its next call writes the header again.
 const acquireInTurn = `
 if redis.call('ZSCORE', ended, id) then return {0, 0, 0} end
 identify(holder)
-if holder and recorded then readRecord() end
+if holder and recorded then
+  if ARGV[4] ~= '0' then readRecord() elseif not pcall(readRecord) and not cause then state = nil end
+end
 if mine then
   micros()
   redis.call('PEXPIRE', lock, ARGV[3])
