@@ -376,6 +376,8 @@ type number struct {
 	value    int64
 	duration bool
 	set      func(c *candidate, value int64)
+	// most is a declared limit that rounding must not exceed; 0 = none.
+	most time.Duration
 }
 
 // roundNumbers looks for the smallest round value of every number: of those of one digit first, then of those near what
@@ -403,7 +405,7 @@ func (c *candidate) numbers() []number {
 			if *n.Value != 0 {
 				all = append(all, number{*n.Value, n.Duration, func(c *candidate, value int64) {
 					*faults.Numbers(&c.Plan[i])[k].Value = value
-				}})
+				}, 0})
 			}
 		}
 	}
@@ -416,15 +418,24 @@ func (c *candidate) numbers() []number {
 				changed := c.Scenario.Programs[name].Steps[i]
 				changed.For = sim.Fixed(time.Duration(value))
 				c.Scenario = c.withStep(name, i, changed).Scenario
-			}})
+			}, c.longest(step.Verb != scenarios.Wait)})
 		}
 	}
 	for i, decision := range c.Decisions {
 		all = append(all, number{int64(decision.Takes), true, func(c *candidate, value int64) {
 			c.Decisions[i].Takes = time.Duration(value)
-		}})
+		}, c.longest(decision.What == strategy.Work)})
 	}
 	return all
+}
+
+// longest is the limit that a job declares for its work. It is 0 for any other span.
+func (c *candidate) longest(isWork bool) time.Duration {
+	entry, err := c.Locks.Lookup(c.Implementation)
+	if err != nil || !isWork {
+		return 0
+	}
+	return entry.Guarantees.Job.Longest
 }
 
 // simpler lists the values that are simpler than a number, the simplest first: of one digit 1, 2 or 5, rising, then
@@ -436,7 +447,8 @@ func (n number) simpler() []int64 {
 	}
 	var values []int64
 	add := func(value int64) {
-		if value <= 2*size && !slices.Contains(values, sign*value) && value != size {
+		isBeyond := n.most > 0 && value > max(size, int64(n.most))
+		if value <= 2*size && !isBeyond && !slices.Contains(values, sign*value) && value != size {
 			values = append(values, sign*value)
 		}
 	}
