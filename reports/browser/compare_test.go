@@ -112,8 +112,18 @@ func TestFirstPageOnALaptop(t *testing.T) {
 		t.Error("the names of the locks scroll away")
 	}
 	b.visit(address, "#table", 1366, 650)
+	if eval[bool](b, `document.querySelector("#legend").getBoundingClientRect().bottom > innerHeight`) {
+		t.Error("the legend is below the first screen")
+	}
+	b.click("#flaws summary")
+	b.visit("about:blank", "body", 1366, 650)
+	b.do(chromedp.NavigateBack(), chromedp.WaitReady(chromedp.CSS("#flaws details[open]")))
 	b.openCell("ok")
 	b.do(chromedp.WaitReady(chromedp.CSS(".cell:target")))
+	b.press(kb.Tab, kb.Tab, kb.Tab, kb.Tab)
+	if b.count(".cell:target a:focus") != 1 {
+		t.Error("Tab leaves the panel of a cell")
+	}
 	eval[bool](b, "(history.back(), true)")
 	b.do(chromedp.WaitReady(chromedp.CSS("#table a.ok:focus")))
 

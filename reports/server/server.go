@@ -145,7 +145,7 @@ func (h *Handler) serveIndex(w http.ResponseWriter, r *http.Request, dir string)
 	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(content))
 }
 
-// serveFile sends a file, or leads from a folder to the file in it to look at first.
+// serveFile sends a file, or leads from a folder to the file in it to look at first, or lists its runs.
 func (h *Handler) serveFile(w http.ResponseWriter, r *http.Request, name string) {
 	file, info, err := h.open(name)
 	if err != nil {
@@ -162,7 +162,12 @@ func (h *Handler) serveFile(w http.ResponseWriter, r *http.Request, name string)
 				return
 			}
 		}
-		http.NotFound(w, r)
+		if strings.HasSuffix(r.URL.Path, "/") {
+			h.serveIndex(w, r, name)
+		} else { // the links of an index are relative
+			target := url.URL{Path: "/" + name + "/"}
+			http.Redirect(w, r, target.EscapedPath(), http.StatusFound)
+		}
 		return
 	}
 	k, known := kinds[path.Ext(name)]

@@ -156,12 +156,23 @@ func TestRunsBesideATable(t *testing.T) {
 	}
 }
 
+func TestParentDirectoryListsItsRuns(t *testing.T) {
+	h, _ := folder(t)
+	if got := ask(h, http.MethodGet, "/dead-record").Header.Get("Location"); got != "/dead-record/" {
+		t.Errorf("the directory leads to %q, want its name with a slash", got)
+	}
+	const link = `href="./redis-getset/seed-5/report.html"`
+	if got := body(t, ask(h, http.MethodGet, "/dead-record/")); !strings.Contains(got, link) {
+		t.Errorf("got\n%s\nwant %s", got, link)
+	}
+}
+
 // leaving are paths that lead out of the folder, are hidden, or are none.
 var leaving = []string{
 	"/../secret.txt", "/..%2fsecret.txt", "/%2e%2e/secret.txt", "/%2e%2e%2fsecret.txt", "/a/../../secret.txt",
 	"/..\\secret.txt", "/..%5csecret.txt", "//secret.txt", "//../secret.txt", "/./index.html", "/secret.txt%00.html",
 	"/%00", "/out.txt", "/up/secret.txt", "/up", "/absolute.txt", "/loop", "/latest/../../secret.txt", "/.secret.txt",
-	"/dead-record/redis-getset/.seed-7.partial-1/verdict.json", "/dead-record", "/nowhere", "/dead-record//redis-getset",
+	"/dead-record/redis-getset/.seed-7.partial-1/verdict.json", "/nowhere", "/dead-record//redis-getset",
 	"/file:///etc/passwd", "/C:/windows", "/%252e%252e/secret.txt", run + "..%2f..%2f..%2f..%2fsecret.txt",
 }
 

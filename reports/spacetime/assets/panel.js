@@ -110,7 +110,8 @@ function fillStory(goTo) {
     html("h3", {}, panel, title);
     html("pre", {tabindex: "0"}, panel, text);
   }
-  const parts = [story.text.trimEnd(), story.fix && "fix: " + story.fix, $("command") && "replay: " + $("command").textContent];
+  const parts = [story.text.trimEnd(), story.defect && "defect: " + story.defect, story.fix && "fix: " + story.fix,
+    $("command") && "replay: " + $("command").textContent];
   copyButton(html("p", {}, panel), "Copy as text", parts.filter(Boolean).join("\n") + "\n");
 }
 
@@ -279,8 +280,7 @@ class EventList {
 
 function addCauseHeadline(parent) {
   if (!story.conclusion) return;
-  const headline = story.facts ? story.flaw ?? "what the run shows" : story.conclusion;
-  html("p", {class: "conclusion"}, parent, "Cause: " + headline);
+  html("p", {class: "conclusion"}, parent, "Cause: " + (story.flaw ?? story.conclusion));
 }
 
 function addFacts(parent) {

@@ -311,7 +311,10 @@ function markStep() {
     b.classList.toggle("current", current);
     if (current) b.setAttribute("aria-current", "step");
     else b.removeAttribute("aria-current");
-    if (current && !$("story").hidden) b.parentElement.scrollIntoView({block: "nearest"});
+    if (current && !$("story").hidden) {
+      b.parentElement.scrollIntoView({block: "nearest"});
+      b.parentElement.querySelector("mark")?.scrollIntoView({block: "nearest"}); // a step can be taller than the panel
+    }
   }
 }
 
@@ -427,7 +430,9 @@ function setTheme(theme) {
   $("theme").textContent = "Theme: " + theme;
   try {
     localStorage.setItem("picklock-theme", theme);
-  } catch { /* a page that may keep nothing */ }
+  } catch { // a served page is sandboxed, so only its tab can remember
+    window.name = "picklock-theme=" + theme;
+  }
   draw();
 }
 
@@ -575,7 +580,9 @@ function begin() {
   let theme = "auto";
   try {
     theme = localStorage.getItem("picklock-theme") || theme;
-  } catch { /* a page that may keep nothing */ }
+  } catch {
+    theme = window.name.replace("picklock-theme=", "");
+  }
   list = new EventList(row => select(row));
   fillTop(row => row >= 0 ? select(row, {center: true}) : showTab("run"));
   fillStory(goToStep);
