@@ -10,13 +10,11 @@ import (
 	"path/filepath"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/repair"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/checker/porcupinepage"
-	"github.com/picklock-dev/picklock/checker/property/answers"
 	"github.com/picklock-dev/picklock/checker/timeline"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/reports/page"
@@ -28,8 +26,6 @@ import (
 type Run struct {
 	Timeline *timeline.Timeline
 	Verdicts []checker.Verdict
-	// Judging are the options with which the verdicts came about.
-	Judging  checker.Options
 	Findings []mechanism.Finding
 	// Trace writes what the engine traced, line by line; nil when there is no trace to keep.
 	Trace func(io.Writer) error
@@ -45,16 +41,18 @@ type Run struct {
 	Story  *story.Story // nil when nothing was violated
 	// Defect is the name of the defect that Story shows; empty = it has none.
 	Defect string
-	// Fix says what to change for that defect; empty = its usual fix.
+	// Fix says what to change for that defect; empty = no fix is known.
 	Fix string
 	// Rating is the level, effect and precondition of that defect over its campaign; empty = unknown.
 	Rating string
 	// Result is what a cell of the table would call the violation of a measurement. It heads the page.
 	Result string
-	// UnexcusedVerdicts are Porcupine's verdicts on a measurement with an overlap. Visualization writes its page of the
-	// overlap that Story shows or names. Both are nil for any other run.
+	// UnexcusedVerdicts are Porcupine's verdicts on a measurement with an overlap, and nil for any other run.
 	UnexcusedVerdicts map[checker.Property]checker.Result
-	Visualization     func(io.Writer) error
+	// Visualization writes Porcupine's page of the violation that Story shows, or nothing. It may be nil.
+	Visualization func(io.Writer) error
+	// Strategy is the one that chose the run's timing; empty = the usual one.
+	Strategy string
 	// Evidence is that of a fully traced run, and nil otherwise.
 	Evidence *evidence.Log
 	// ShrunkFrom is the seed in which the violation of a shrunk run was found; nil for any other run.
@@ -121,9 +119,8 @@ func Draft(dir string, run Run) error {
 	page := page.WithEvidence(run.Timeline, run.Verdicts, run.Story, trace, run.Evidence)
 	page.Result = run.Result
 	if page.Story != nil {
-		page.Story.Defect, page.Story.Rating = run.Defect, run.Rating
+		page.Story.Defect, page.Story.Rating, page.Story.Fix = run.Defect, run.Rating, run.Fix
 		onZooKeeper := run.Evidence != nil && run.Evidence.ZooKeeper
-		page.Story.Fix = cmp.Or(run.Fix, cause.UsualFix(run.Defect, onZooKeeper))
 		page.Story.CodeFile, page.Story.Code = repair.CodeFor(run.Defect, onZooKeeper)
 	}
 	if run.Hash != 0 {
@@ -135,14 +132,16 @@ func Draft(dir string, run Run) error {
 	page.Seed = fmt.Sprint("Seed ", run.Timeline.Header.Seed)
 	if run.ShrunkFrom != nil {
 		page.Seed = fmt.Sprint("Shrunk from seed ", *run.ShrunkFrom)
+	} else if run.Strategy != "" {
+		page.Title += ", strategy " + run.Strategy
 	}
-	hasSearch := f.writeSearch(&run)
+	hasSearch := run.Visualization != nil && f.writeSearch(&run)
 	if hasSearch {
 		page.Links = []spacetime.Link{{Address: searchFile, Text: "Porcupine's page"}}
 	}
 	f.write(pageFile, true, page.WriteHTML)
 	if run.Story != nil {
-		f.write(storyFile, true, disk.Text(run.Story.String()))
+		f.write(storyFile, true, disk.Text(run.Story.String()+story.Advice(run.Defect, run.Fix, 0)))
 		f.write(diagramFile, true, disk.Text(page.Mermaid()))
 		f.write(sequenceFile, true, disk.Text(page.Sequence()))
 	}
@@ -159,31 +158,14 @@ func Draft(dir string, run Run) error {
 	return f.err
 }
 
-// writeSearch writes Porcupine's page of the first lock whose answers fit no order, if there is one.
+// writeSearch writes Porcupine's page of the counterexample, if there is one.
 func (f *filler) writeSearch(run *Run) (written bool) {
 	var page bytes.Buffer
-	err := run.drawSearch(&page)
+	err := run.Visualization(&page)
 	if err != nil {
 		f.err = cmp.Or(f.err, fmt.Errorf("%s: %w", searchFile, err))
 	}
 	linked := porcupinepage.WithLink(page.Bytes(), pageFile, "Back to the counterexample")
 	f.write(searchFile, page.Len() > 0, disk.Text(string(linked)))
 	return page.Len() > 0
-}
-
-// drawSearch writes nothing if there is no such page.
-func (run *Run) drawSearch(w io.Writer) error {
-	if run.Visualization != nil {
-		return run.Visualization(w)
-	}
-	if run.Timeline.Header.HasTableResults() { // any overlap is unrelated to its story
-		return nil
-	}
-	for _, v := range run.Verdicts {
-		if v.Property == checker.Linearizability && len(v.Violations) > 0 {
-			_, err := answers.WritePage(w, run.Timeline, run.Judging, v.Violations[0])
-			return err
-		}
-	}
-	return nil
 }

@@ -18,6 +18,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/anomaly"
+	"github.com/picklock-dev/picklock/checker/anomaly/verdict"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/dev/sample"
 	"github.com/picklock-dev/picklock/reports/story"
@@ -30,8 +32,9 @@ func exampleRun(t testing.TB) Run {
 	told := story.Tell(checker.NewTimeline(x.History), f.Property, f.Violation, f)
 	return Run{
 		Timeline: checker.NewTimeline(x.History), Verdicts: x.Verdicts, Findings: x.Findings,
-		Judging: checker.Options{Guarantees: checker.Guarantees{Reentrant: true}},
-		Hash:    0x0123456789abcdef, Story: &told, Replay: "picklock replay 1\n", Scenario: []byte("name: loser-enters\n"),
+		Visualization: verdict.ByPorcupine(new(anomaly.Check(x.History))).About(f.Property, f.Violation).WritePage,
+		Hash:          0x0123456789abcdef, Story: &told, Replay: "picklock replay 1\n",
+		Scenario: []byte("name: loser-enters\n"),
 		Trace: func(w io.Writer) error {
 			_, err := io.WriteString(w, sample.Trace)
 			return err

@@ -134,14 +134,20 @@ func (r *calls) keptOut(h *hold) bool {
 
 func (r *Report) has(kind Kind) bool { return r.Find(kind) != nil }
 
-// OverlapFrom returns the overlap that begins at a time, or nil.
-func (r *Report) OverlapFrom(start time.Duration) *Anomaly {
-	for i, h := range r.calls.holds {
-		if h.grant.Time != start {
-			continue
+// OverlapAmong returns the overlap that the holds of some processes have at an instant, or nil.
+func (r *Report) OverlapAmong(processes []int, instant time.Duration) *Anomaly {
+	open := slices.DeleteFunc(slices.Clone(r.calls.holds), func(h *hold) bool {
+		return !slices.Contains(processes, h.call.Process) || h.grant.Time > instant || h.end.time < instant
+	})
+	for ; len(open) > 1; open = open[:len(open)-1] {
+		overlap, taken := overlapOfLast(open), 0
+		for _, h := range open {
+			if slices.ContainsFunc(overlap.Events, func(e history.Event) bool { return e.Index == h.grant.Index }) {
+				taken += h.permits()
+			}
 		}
-		if a := overlapOfLast(r.calls.holds[:i+1]); len(a.Events) > r.permits {
-			return a
+		if taken > r.permits {
+			return overlap
 		}
 	}
 	return nil

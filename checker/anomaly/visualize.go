@@ -22,6 +22,9 @@ type Picture struct {
 	Blamed int
 }
 
+// ErrTooManyHolders says that Porcupine's search for a picture did not end within its limit.
+var ErrTooManyHolders = errors.New("the overlap has too many holders to draw")
+
 // Picture shows an overlap, up to its grant. The model is the lock whose holds can expire if that grant is the first
 // that is not linearizable, and otherwise that of mutual exclusion. A row for the server has the deciding expiry.
 func (r *Report) Picture(overlap *Anomaly, clientOf func(history.Event) string) (p Picture, err error) {
@@ -49,7 +52,7 @@ func (r *Report) Picture(overlap *Anomaly, clientOf func(history.Event) string) 
 	}
 	result, info := bounded.Explain(model, operations)
 	if result != porcupine.Illegal {
-		return p, errors.New("the overlap has too many holders to draw")
+		return p, ErrTooManyHolders
 	}
 	if expiry, found := r.ExpiryIn(*overlap); found {
 		info.AddAnnotations([]porcupine.Annotation{r.annotationOf(expiry)})

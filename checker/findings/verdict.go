@@ -2,6 +2,7 @@ package findings
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/timeline"
@@ -81,6 +82,11 @@ type Violation struct {
 	Cause Cause `json:"cause,omitempty"`
 	// Overdue is set for an overlap whose holder has outlasted its excuse.
 	Overdue *timeline.Overdue `json:"overdue,omitempty"`
+}
+
+// Is reports whether two violations of one run are the same.
+func (v Violation) Is(other Violation) bool {
+	return v.Kind == other.Kind && slices.Equal(v.Events, other.Events)
 }
 
 // Cause says what led to a violation.

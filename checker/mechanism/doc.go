@@ -6,7 +6,7 @@
 // facts of the server (history.RecordSet, history.RecordGone) and the verdicts on it:
 //
 //	timeline := checker.NewTimeline(&history)
-//	for _, finding := range mechanism.Find(timeline, timeline.Check(options)) {
+//	for _, finding := range mechanism.Find(timeline, checker.CheckTimeline(timeline, options)) {
 //		fmt.Println(finding.Mechanism.Name, finding.Text)
 //	}
 //

@@ -14,7 +14,12 @@ type Mechanism struct {
 	Ref  string // "R1", the number in the list of mechanisms of the published lock
 	// About is what happens, in one line.
 	About string
+	// Fix says what to change in a lock that shows it.
+	Fix string
 }
+
+// String is the name with its code, as in "loser-enters (R1)".
+func (m Mechanism) String() string { return m.Name + " (" + m.Ref + ")" }
 
 // Named finds a mechanism by its name or its number.
 func Named(word string) (Mechanism, bool) {

@@ -11,11 +11,13 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/repair"
+	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/fixes"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/terms"
 	"github.com/picklock-dev/picklock/internal/base/near"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/table"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -31,10 +33,12 @@ fix, with when each applies. Common defects come with a broken and a repaired
 example. The end of a name is enough if only one name has it. Without a NAME,
 it lists them all.
 
-A NAME can also be a term of the output, such as excused, a property, a
-scenario or a condition. "picklock explain terms" lists the terms.`,
+A NAME can also be a bug pattern, such as R1 or loser-enters, or a term of the
+output, such as excused, a property, a scenario or a condition.
+"picklock explain terms" lists the terms.`,
 		Example: `  picklock explain overlap/deleted/release
   picklock explain no-ttl hung-call
+  picklock explain R1
   picklock explain excused`,
 		RunE: func(cmd *cobra.Command, args []string) error { return explain(cmd, args, only) },
 	}
@@ -71,6 +75,7 @@ func explain(cmd *cobra.Command, args []string, only explainFilter) error {
 		if err == nil {
 			writeExplanation(&page, name, only)
 		}
+		writePattern(&page, word)
 		writeMeanings(&page, word, meanings(glossary, word))
 		isEnding := slices.ContainsFunc(all, endsIn(word))
 		if page.Len() == 0 && !isEnding {
@@ -140,7 +145,7 @@ func completeName(word string, all []string) (string, error) {
 	ending := slices.DeleteFunc(slices.Clone(all), func(full string) bool { return !endsIn(word)(full) })
 	switch len(ending) {
 	case 0:
-		return "", cli.Usage("no defect or warning is named %q; %s", word,
+		return "", cli.Usage("no defect, warning or bug pattern is named %q; %s", word,
 			cmp.Or(near.Meant(name, all), `copy the name from the output, or see "picklock explain terms"`))
 	case 1:
 		return ending[0], nil
@@ -167,6 +172,24 @@ func writeExplanation(out io.Writer, name string, only explainFilter) {
 	if example := fixes.Example(name); example != "" && only.server != scenarios.ZooKeeperMachine {
 		fmt.Fprintf(out, "\nAn example in Python, in which m.work stands for the work and m.store for a database:\n\n%s",
 			example)
+	}
+}
+
+// writePattern explains a bug pattern, also if it is written as the output has it: "(R1)" or "loser-enters@3".
+func writePattern(page *strings.Builder, word string) {
+	word, _, _ = strings.Cut(strings.ReplaceAll(word, " (", "@"), "@")
+	m, isPattern := mechanism.Named(strings.Trim(word, " ()"))
+	if !isPattern {
+		return
+	}
+	if page.Len() > 0 {
+		fmt.Fprintln(page)
+	}
+	fmt.Fprintf(page, "%s, a bug pattern\n\n", m)
+	table.Wrap(page, "What: ", "      ", strings.ToUpper(m.About[:1])+m.About[1:]+".")
+	table.Wrap(page, "Fix:  ", "      ", m.Fix)
+	if names := cause.DefectsOf(m); len(names) > 0 {
+		table.Wrap(page, "Also: ", "      ", "In your own lock, its defect is "+quantity.Choice(names)+".")
 	}
 }
 

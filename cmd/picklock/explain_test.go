@@ -7,7 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/cause"
+	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/fixes"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/reports/ci"
@@ -28,6 +30,30 @@ const exampleInvariant = `
     def invariant(self):
         assert self.m.store.get("charges", 0) <= 1
 `
+
+func TestExplainTakesEachPrintedName(t *testing.T) {
+	want := map[string]string{"two holders": "A result", "stale write": "A result", "token-refused": "A result"}
+	for _, m := range mechanism.All() {
+		for _, name := range []string{m.Ref, m.Name, m.String(), m.Name + "@3", "overlap/pattern/" + m.Name} {
+			want[name] = m.Fix
+		}
+	}
+	for _, name := range cause.Names() {
+		want[name] = cause.RepairOf(name).Why
+	}
+	for _, p := range checker.Properties() {
+		want[string(p)] = checker.About(p)
+	}
+	for name, text := range want {
+		var out strings.Builder
+		cmd := newExplain()
+		cmd.SetOut(&out)
+		err := explain(cmd, []string{name}, explainFilter{})
+		if got := strings.Join(strings.Fields(out.String()), " "); err != nil || !strings.Contains(got, text) {
+			t.Errorf("explain %q: got %q and the error %v, want %q", name, got, err, text)
+		}
+	}
+}
 
 // TestExplainedExamples expects each broken example to have its defect as the only finding, and each repaired one to
 // pass, in all enumerated cases.

@@ -353,8 +353,7 @@ func (h *huntCommand) explain(cmd *cobra.Command, place string, found artifact.F
 
 // writeCounterexample prints a saved run's counterexample and where its files are.
 func writeCounterexample(in *source.LockSource, out io.Writer, run reports.Run, folder string) {
-	s := artifact.WithVerdicts(*run.Story, run.Timeline.History)
-	fmt.Fprintf(out, "\n%s\n", s.Wrapped(save.TerminalWidth(out)))
+	fmt.Fprintf(out, "\n%s\n", artifact.Text(run, save.TerminalWidth(out)))
 	cli.WriteLine(out, "written to ", folder)
 	writePagePaths(out, folder)
 	fmt.Fprintf(out, "run it again with: %s\n", in.Again("replay", folder))

@@ -19,6 +19,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/textfile"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
+	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/search"
@@ -113,12 +114,11 @@ func (r *replayCommand) traced(setup *runner.Setup) {
 	}
 }
 
-// keep writes the folder of a run that was replayed, if one is wanted. Without a property it has any violation.
-func (r *replayCommand) keep(out io.Writer, setup runner.Setup, outcome *runner.Outcome, p checker.Property) error {
+// keep writes the folder of a run that was replayed, if one is wanted.
+func (r *replayCommand) keep(out io.Writer, run reports.Run) error {
 	if r.out == "" {
 		return nil
 	}
-	run := save.RunOf(setup, outcome, p)
 	if err := save.WriteRun(r.out, run, originOf(r.in, r.out, "")); err != nil {
 		return cli.Internal(err)
 	}
@@ -163,9 +163,12 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 	if err != nil {
 		return cli.Internal(fmt.Errorf("replay %s: %w", name, err))
 	}
+	var run reports.Run
 	if played.Shows {
-		s := artifact.WithVerdicts(artifact.Story(played.Outcome, played.Choice), played.Timeline.History)
-		fmt.Fprintf(out, "%s\n", s.Wrapped(save.TerminalWidth(out)))
+		run = artifact.Of(setup, played.Outcome, played.Choice)
+		fmt.Fprintf(out, "%s\n", artifact.Text(run, save.TerminalWidth(out)))
+	} else {
+		run = save.RunOf(setup, played.Outcome, "")
 	}
 	sameProgram := isThisBuild(file.Program) && r.in.Pkg == nil // the lock of a test changes without a version
 	r.writeSameness(out, file, played, setup.Transport)
@@ -184,7 +187,7 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 	if text, warns := played.Outcome.Warnings[scenarios.HungCall]; warns && file.Property == checker.Recovery {
 		cli.WriteLine(out, "warning hung-call: ", text)
 	}
-	if err := r.keep(out, setup, played.Outcome, played.Choice.Property); err != nil {
+	if err := r.keep(out, run); err != nil {
 		return err
 	}
 	if played.Timeline.Header.HasTableResults() {
@@ -233,7 +236,7 @@ func (r *replayCommand) replayScript(out io.Writer, name string) error {
 	}
 	same := events == script.Expected || !r.rewrite && script.Matches(events)
 	fmt.Fprint(out, events)
-	if err := r.keep(out, script.Setup, outcome, ""); err != nil {
+	if err := r.keep(out, save.RunOf(script.Setup, outcome, "")); err != nil {
 		return err
 	}
 	switch {

@@ -79,7 +79,7 @@ func (s *store) SaveRuns(ctx context.Context, rows []*campaign.Row) (map[*campai
 	s.rows, s.violations = rows, violations
 	p := save.NewProgress(errOut, "writing directories")
 	latest, written, missed := "", 0, []string(nil)
-	kept := map[string]bool{}
+	kept := map[string]*summary.SavedRun{}
 	keep := func(row *campaign.Row, seed uint64, property checker.Property) *summary.SavedRun {
 		k, err := cli.UntilInterrupted(ctx, func() (*summary.SavedRun, error) { // a long run can take minutes
 			return s.keepRun(cli.RowFolder(s.out, rows, row, seed, ""), row, seed, property)
@@ -88,7 +88,7 @@ func (s *store) SaveRuns(ctx context.Context, rows []*campaign.Row) (map[*campai
 			missed = append(missed, fmt.Sprintf("seed %d of %s could not be saved: %v", seed, row.Implementation, err))
 			return nil
 		}
-		latest, kept[k.Place] = k.Place, true
+		latest, kept[k.Place] = k.Place, k
 		return k
 	}
 	for _, row := range rows {
@@ -171,10 +171,16 @@ func (s *store) write(place string, run reports.Run, isShrunkNext bool) error {
 func (s *store) SaveCounterexample(c *summary.Counterexample, run reports.Run) (place string, err error) {
 	suffix, violation := c.FolderSuffix(), s.violations[c.Row]
 	place = cli.RowFolder(s.out, s.rows, c.Row, c.Seed, suffix)
-	if c.Shrunk == nil || suffix != "" || violation == nil || violation.Seed != c.Seed {
-		found := c.Found.Run()
+	found, isThere := run, violation != nil && violation.Place == place
+	if c.Shrunk != nil {
+		found = c.Found.Run()
 		found.Rating = run.Rating
+	}
+	if c.Shrunk == nil || !isThere || !violation.Shows(found.Story) {
 		err = s.write(place, found, c.Shrunk != nil)
+	}
+	if err == nil && isThere { // the row links to this directory
+		s.violations[c.Row] = summary.NewSavedRun(s.out, place, c.Seed, c.Found.Outcome.Plan, found.Story)
 	}
 	if err == nil && c.Shrunk != nil {
 		place = filepath.Join(place, cli.ShrunkFolder)

@@ -106,8 +106,10 @@ func (r *reporter) writeCampaign(ctx context.Context, out io.Writer, found *gate
 	if r.in.Pkg == nil && len(rows) > r.mostListed() {
 		writeOverview(out, rows)
 	}
-	for _, line := range summary.Excused(rows) {
-		cli.WriteLine(out, "", line)
+	if !terse {
+		for _, line := range summary.Excused(rows) {
+			cli.WriteLine(out, "", line)
+		}
 	}
 	if list := found.WarningList("--strict NAME", r.verbose); list != "" && r.listsWarnings(decided) {
 		fmt.Fprintf(out, "\n%s\n\n", list)

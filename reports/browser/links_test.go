@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -93,7 +94,7 @@ const pagesPerWindow = 10
 // crawl follows all links from a page, and must reach every page in the directory. It returns their commands.
 func crawl(t *testing.T, dir, base, start string) (commands []string) {
 	t.Helper()
-	pages := []string{start}
+	pages, headlines := []string{start}, map[string]string{}
 	var b *browser
 	for i := 0; i < len(pages); i++ {
 		if i%pagesPerWindow == 0 {
@@ -107,8 +108,10 @@ func crawl(t *testing.T, dir, base, start string) (commands []string) {
 		switch path.Base(pages[i]) {
 		case "report.html":
 			commands = append(commands, b.checkCounterexample(pages[i]))
+			headlines[path.Dir(pages[i])] = b.text(".headline")
 		case "linearizability.html":
 			b.checkMark(pages[i])
+			b.checkSameViolation(pages[i], headlines[path.Dir(pages[i])])
 		}
 		for _, name := range b.linkedFiles(base) {
 			if path.Ext(name) == ".html" && !slices.Contains(pages, name) {
@@ -212,6 +215,55 @@ func (b *browser) checkMark(name string) {
 	if b.count(`nav a[href="report.html"]`) != 1 {
 		b.t.Errorf("%s has no link back", name)
 	}
+}
+
+var clientName = regexp.MustCompile(`\bc\d+(/\d+)?`)
+
+// checkSameViolation wants the clients of a counterexample on Porcupine's page. The headline is empty if the page was
+// reached first.
+func (b *browser) checkSameViolation(name, headline string) {
+	b.t.Helper()
+	named := clientName.FindAllString(b.text("h1")+" "+b.text("h1 + p"), -1)
+	for _, client := range clientName.FindAllString(headline, -1) {
+		if !slices.Contains(named, client) {
+			b.t.Errorf("%s names %q, and its counterexample is %q", name, named, headline)
+		}
+	}
+}
+
+// The first seed of this campaign has two expected bugs.
+func TestEachExpectedBugLinksToItsOwnCounterexample(t *testing.T) {
+	p := newProject(t)
+	p.expect(t, "picklock run paused-holder --impl redis/getset --seeds 1-10 --out r", "1 passed")
+	b, served := newWindow(t), serve(t, p.dir)
+	crawl(t, p.dir, served, "index.html")
+	b.visit(served+"/r/index.html", ".bugs", 1280, 800)
+	links := eval[[][2]string](b, `[...document.querySelectorAll(".bugs a")].map(
+		a => [a.closest("tr").cells[0].textContent, a.href])`)
+	if len(links) < 2 {
+		t.Fatalf("the index links to %q, want two bugs", links)
+	}
+	for _, link := range links {
+		b.visit(link[1], `#picture[data-ready="true"]`, 1366, 650)
+		if got := b.text("p.mechanism"); !strings.Contains(got, link[0]) {
+			t.Errorf("the link of %s leads to %q", link[0], got)
+		}
+	}
+
+	const covered = `(mark => !!mark && mark.getBoundingClientRect().bottom >
+		document.querySelector("#story").getBoundingClientRect().bottom + 1)(document.querySelector(".current + .more mark"))`
+	for step := range b.count("#steps .step") {
+		b.press("n")
+		if eval[bool](b, covered) {
+			t.Errorf("the cited line of step %d is covered", step+1)
+		}
+	}
+	b.press("t", "t")
+	b.do(chromedp.Reload(), chromedp.WaitReady(chromedp.CSS(`#picture[data-ready="true"]`)))
+	if got := b.text("#theme"); got != "Theme: dark" {
+		t.Errorf("after a reload the served page has %q, want the dark theme", got)
+	}
+	b.visit(served+"/r/paused-holder", "#runs", 1280, 800) // a directory without a page of its own
 }
 
 // Either waiter of this race could be blamed. The server's order decides, and it differs between the seeds.

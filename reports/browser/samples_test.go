@@ -48,7 +48,7 @@ func play(t testing.TB, name string, setup runner.Setup) *sample {
 		t.Fatal(err)
 	}
 	s := &sample{name: name, setup: setup, outcome: outcome, run: reports.Run{
-		Timeline: outcome.Timeline, Verdicts: outcome.Verdicts, Judging: outcome.Judging, Findings: outcome.Mechanisms,
+		Timeline: outcome.Timeline, Verdicts: outcome.Verdicts, Findings: outcome.Mechanisms,
 		Trace: outcome.Trace.WriteJSONL, Hash: outcome.Hash,
 	}}
 	if s.entries, err = spacetime.ReadTrace(&trace); err != nil {

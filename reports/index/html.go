@@ -126,7 +126,7 @@ func bugsOf(x *Index, c *ci.Campaign) (all []bug) {
 		for _, found := range row.Expected {
 			b := bug{Bug: found, Row: row, Seeds: seedsShowing(row, found.Name)}
 			for k, r := range x.Runs {
-				shows := slices.Contains(r.Mechanisms, found.Name) || slices.Contains(r.Violated, found.Name)
+				shows := slices.Contains(r.Shows, found.Name)
 				isBest := b.Run == nil || r.Seed == fmt.Sprint(found.Seed) // other seeds were saved for other bugs
 				if shows && isBest && r.Scenario == row.Scenario && r.Implementation == row.Implementation {
 					b.Run = &x.Runs[k]

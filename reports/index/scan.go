@@ -1,6 +1,7 @@
 package index
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"io"
@@ -47,10 +48,13 @@ type Run struct {
 	Why            string   // what was violated, in a sentence
 	Violated       []string // properties
 	Unknown        []string
-	Mechanisms     []string
-	Shrunk         bool // Defect and Why are those of the shrunk run
-	Written        time.Time
-	Files          []string // that can be looked at, as seen from the run's folder
+	// Shows has the properties and bug patterns of the counterexample's own violation.
+	Shows []string
+	// Mechanisms are those patterns, and Others the patterns of further violations.
+	Mechanisms, Others []string
+	Shrunk             bool // Defect and Why are those of the shrunk run
+	Written            time.Time
+	Files              []string // that can be looked at, as seen from the run's folder
 }
 
 // Verdict is the worst verdict of a run, or that it cannot be read.
@@ -186,7 +190,7 @@ func (s *Scanner) run(folder fs.FS, dir string, info fs.FileInfo) Run {
 	if err == nil { // describe the run that the link opens, under the seed that found it
 		if small := readRun(folder, path.Join(dir, shrunkFolder)); small.Verdict == Violated {
 			run.Defect, run.Why, run.Violated, run.Mechanisms = small.Defect, small.Why, small.Violated, small.Mechanisms
-			run.Rating, run.Shrunk = small.Rating, true
+			run.Shows, run.Others, run.Rating, run.Shrunk = small.Shows, small.Others, small.Rating, true
 		}
 	}
 	return run
@@ -202,21 +206,32 @@ type verdictDocument struct {
 	Defect         string      `json:"defect"`
 	Rating         string      `json:"rating"`
 	Verdicts       []struct {
-		Property string  `json:"property"`
-		Result   Verdict `json:"result"`
-		Skipped  bool    `json:"skipped"`
-		Why      string  `json:"why"`
-		Exempted int     `json:"exempted"`
-		ByExcuse bool    `json:"by_excuse"`
+		Property   string   `json:"property"`
+		Result     Verdict  `json:"result"`
+		Skipped    bool     `json:"skipped"`
+		Why        string   `json:"why"`
+		Exempted   int      `json:"exempted"`
+		ByExcuse   bool     `json:"by_excuse"`
+		Violations []period `json:"violations"`
 	} `json:"verdicts"`
 	Unexcused      map[string]Verdict `json:"unexcused"`
 	Counterexample struct {
 		Headline string `json:"headline"`
+		period
 	} `json:"counterexample"`
 	Mechanisms []struct {
 		Name   string `json:"name"`
 		Number string `json:"number"`
+		From   int64  `json:"from"`
+		To     int64  `json:"to"`
 	} `json:"mechanisms"`
+}
+
+// period identifies a violation within its run.
+type period struct {
+	Kind string `json:"kind"`
+	From int64  `json:"from"`
+	To   int64  `json:"to"`
 }
 
 // readRun reads the folder of a run.
@@ -255,12 +270,31 @@ func readRun(folder fs.FS, dir string) Run {
 		}
 	}
 	run.takeVerdictsOfTable(&d)
-	for _, m := range d.Mechanisms {
-		if name := patternName(m.Name, m.Number); !slices.Contains(run.Mechanisms, name) {
-			run.Mechanisms = append(run.Mechanisms, name)
+	run.takeCounterexample(&d)
+	return run
+}
+
+// takeCounterexample describes a run by the violation that its page shows. The earliest releases did not record which.
+func (run *Run) takeCounterexample(d *verdictDocument) {
+	shown := d.Counterexample
+	run.Why = cmp.Or(shown.Headline, run.Why)
+	for _, v := range d.Verdicts {
+		i := slices.Index(run.Violated, v.Property)
+		if i >= 0 && run.Shows == nil && slices.Contains(v.Violations, shown.period) {
+			run.Shows = []string{v.Property}
+			run.Violated = slices.Insert(slices.Delete(run.Violated, i, i+1), 0, v.Property)
 		}
 	}
-	return run
+	for _, m := range d.Mechanisms {
+		name := patternName(m.Name, m.Number)
+		switch {
+		case slices.Contains(run.Mechanisms, name):
+		case shown.Headline == "" || m.From == shown.From && m.To == shown.To:
+			run.Mechanisms, run.Shows = append(run.Mechanisms, name), append(run.Shows, name)
+		default:
+			run.Others = append(run.Others, name)
+		}
+	}
 }
 
 // takeVerdictsOfTable prefers the two verdicts of "picklock compare", which excuses nothing.
@@ -276,9 +310,6 @@ func (run *Run) takeVerdictsOfTable(d *verdictDocument) {
 	}
 	others := slices.DeleteFunc(run.Violated, func(property string) bool { return d.Unexcused[property] != "" })
 	run.Verdict, run.Violated = Violated, append(violated, others...)
-	if run.Why == "" {
-		run.Why = d.Counterexample.Headline
-	}
 }
 
 // runFiles lists the files of a run, the page to read first in front.

@@ -1,8 +1,6 @@
 package story
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,7 +8,6 @@ import (
 	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
-	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 
 // Fact is one recorded fact of a cause.
@@ -22,14 +19,10 @@ type Fact struct {
 	Deciding bool
 }
 
-const (
-	mostDecidingFacts = 3
-	// factsOnly is the headline of a cause without a flaw.
-	factsOnly = "what the run shows"
-)
+const mostDecidingFacts = 3
 
 // partsOf returns the headline of a cause and the clauses to word. The violation says all about an abort.
-func partsOf(c cause.Cause) (headline string, clauses []cause.Clause) {
+func partsOf(h *history.History, c cause.Cause) (headline string, clauses []cause.Clause) {
 	aborted := slices.ContainsFunc(c.Clauses, func(x cause.Clause) bool { return x.Fact == cause.Aborted })
 	var preemptions []cause.Clause
 	for _, clause := range c.Clauses {
@@ -39,32 +32,40 @@ func partsOf(c cause.Cause) (headline string, clauses []cause.Clause) {
 			clauses = append(clauses, clause)
 		}
 	}
-	if !aborted {
+	if !aborted || preemptions != nil {
 		headline = c.Headline()
+	}
+	if headline == "" && cause.ThreadRace(h, c.Clauses) != nil {
+		headline = "two threads of one process race"
 	}
 	return headline, slices.Concat(clauses, c.FlawClauses, preemptions)
 }
 
-// waitOf is the headline of a wait whose cause has no name. It is "" for any other violation.
-func (t *teller) waitOf(steps []ranked) string {
-	if !t.waiting || len(t.violation.Processes) == 0 {
-		return ""
-	}
-	waiter, at := t.violation.Processes[0], cause.StateTime(t.violation)
-	call := t.data.LastEvent(at, func(e *history.Event) bool { return e.Process == waiter && e.ByClient() })
-	if call == nil || call.Type != history.Invoke || !chronicle.Acquires(call) {
-		return ""
-	}
-	waiting := "waiting for " + t.data.short(t.c.Key)
-	if t.c.Header.Function() != "" {
-		waiting = "in its call without getting to work"
-	}
-	for i := range steps {
-		if s := &steps[i]; s.Who == t.c.Name(waiter) && s.Time >= call.Time && s.Time <= at {
-			return fmt.Sprintf("%s has been %s since step %d", s.Who, waiting, s.Number)
+// unknownCause names the steps that show the violation or a recorded fact.
+func (s Story) unknownCause() string {
+	var decisive []int
+	for _, step := range s.Steps {
+		isFact := slices.ContainsFunc(s.Facts, func(f Fact) bool { return f.Step == step.Number })
+		if isFact || slices.Contains(s.Violation.Events, step.Event) || slices.Contains(s.Violation.Events, step.Acquired) {
+			decisive = append(decisive, step.Number)
 		}
 	}
-	return ""
+	if decisive == nil {
+		return "not known"
+	}
+	return "not known; start from " + stepNumbers(decisive)
+}
+
+// stepNumbers is, for example, "steps 2 and 5".
+func stepNumbers(steps []int) string {
+	var numbers []string
+	for _, n := range slices.Compact(slices.Sorted(slices.Values(steps))) {
+		numbers = append(numbers, strconv.Itoa(n))
+	}
+	if len(numbers) == 1 {
+		return "step " + numbers[0]
+	}
+	return "steps " + quantity.List(numbers)
 }
 
 // facts words clauses, and chooses the deciding ones.
@@ -119,8 +120,8 @@ func (s Story) joinedCause() string {
 	for _, f := range s.Facts {
 		texts = append(texts, f.Text)
 	}
-	if s.Flaw == "" {
-		return strings.Join(texts, "; ")
+	if texts == nil {
+		return s.Flaw
 	}
 	return s.Flaw + ": " + strings.Join(texts, "; ")
 }
@@ -135,17 +136,8 @@ func (s Story) shortCause() (headline string, deciding []Fact) {
 			steps = append(steps, f.Step)
 		}
 	}
-	slices.Sort(steps)
-	var numbers []string
-	for _, n := range slices.Compact(steps) {
-		numbers = append(numbers, strconv.Itoa(n))
+	if steps == nil || s.Unexplained {
+		return s.Flaw, deciding
 	}
-	headline = cmp.Or(s.Flaw, factsOnly)
-	switch len(numbers) {
-	case 0:
-		return headline, deciding
-	case 1:
-		return headline + " (step " + numbers[0] + ")", deciding
-	}
-	return headline + " (steps " + quantity.List(numbers) + ")", deciding
+	return s.Flaw + " (" + stepNumbers(steps) + ")", deciding
 }

@@ -35,7 +35,9 @@ type Story struct {
 	Mechanism  string
 	Steps      []Step
 	Omitted    int    // how many steps that matter less were left out
-	Conclusion string // the cause; empty unless the run shows it
+	Conclusion string // the cause; empty without evidence, and if the violation says it all
+	// Unexplained says that no cause is known. Flaw then says so, and names the decisive steps.
+	Unexplained bool
 	// Flaw and Facts are the parts of Conclusion: its headline, if it has one, and what was recorded. Both are empty
 	// if it has no parts.
 	Flaw  string
@@ -122,19 +124,15 @@ func Explain(
 	if log != nil && len(tl.Events) > 0 {
 		t.data = newDataLog(t, log)
 		c = t.data.Explain(violation)
-		known := len(c.Clauses)
 		c = t.data.withAccesses(c)
 		t.data.focus(c)
 		story.Source = Source(c.Source)
-		story.Flaw, clauses = partsOf(c)
-		if len(c.Clauses) > known {
-			story.Flaw = "see the last reads and writes"
-		}
+		story.Flaw, clauses = partsOf(tl.History, c)
 	}
-	if trusted != nil || finding != nil && c.Shows(finding.Mechanism.Ref) {
-		story.Mechanism = fmt.Sprintf("%s (%s): %s", finding.Mechanism.Name, finding.Mechanism.Ref, finding.Mechanism.About)
+	if trusted != nil || finding != nil && c.Shows(finding.Mechanism) {
+		story.Mechanism = fmt.Sprintf("%s: %s", finding.Mechanism, finding.Mechanism.About)
 	}
-	if property == checker.LostWakeUp && opaque && log != nil && !c.Shows(mechanism.NotWoken.Ref) {
+	if property == checker.LostWakeUp && opaque && log != nil && !c.Shows(mechanism.NotWoken) {
 		property = checker.Liveness // calls alone cannot tell a lost wake-up from a leaked key
 	}
 	story.Title = title(&tl.Header, property)
@@ -147,13 +145,14 @@ func Explain(
 		story.Steps = append(story.Steps, kept[i].finished())
 	}
 	story.Facts = t.data.facts(clauses, kept)
-	if story.Flaw == "" && story.Facts != nil {
-		story.Flaw = t.waitOf(kept)
+	if t.data != nil && c.Kind == nil && story.Flaw == "" && (trusted == nil || story.Facts != nil) {
+		story.Flaw, story.Unexplained = story.unknownCause(), true
 	}
 	story.Conclusion = story.joinedCause()
 	if trusted != nil && trusted.Text != violation.Text &&
 		(c.Kind == nil || trusted.Mechanism != mechanism.ForeignDelete) {
 		story.Conclusion, story.Flaw, story.Facts = t.data.short(inSeconds(trusted.Text)), "", nil
+		story.Unexplained = false
 	}
 	story.Sections = t.sections(kept)
 	story.Source = cmp.Or(t.abortSource(), story.Source, lastSource(kept))

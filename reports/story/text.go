@@ -9,6 +9,7 @@ import (
 
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/table"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
 const (
@@ -34,17 +35,29 @@ func (s Story) Wrapped(columns int) string {
 	return s.text(columns, headline, facts)
 }
 
+// Advice follows a story, with the name of its defect and the fix. Either may be empty.
+func Advice(defect, fix string, columns int) string {
+	b := newPage(columns)
+	b.item("defect: ", visible.Line(defect))
+	b.item("fix: ", visible.Line(fix))
+	return b.String()
+}
+
+func newPage(columns int) *page {
+	return &page{width: min(cmp.Or(columns, textWidth), textWidth), narrow: columns > 0}
+}
+
 func (s Story) text(columns int, flaw string, facts []Fact) string {
-	b := page{width: min(cmp.Or(columns, textWidth), textWidth), narrow: columns > 0}
+	b := newPage(columns)
 	b.wrap(s.Headline, 0)
 	b.WriteByte('\n')
 	if s.Title != "" {
 		b.line(s.Title, 0)
 		b.WriteByte('\n')
 	}
-	s.writeSteps(&b)
+	s.writeSteps(b)
 	if s.Omitted > 0 {
-		fmt.Fprintf(&b, "    (%s omitted)\n", quantity.Plural(s.Omitted, "step"))
+		fmt.Fprintf(b, "    (%s omitted)\n", quantity.Plural(s.Omitted, "step"))
 	}
 	for _, section := range s.Sections {
 		b.WriteString("\n" + section.Title + ":\n")
@@ -57,8 +70,6 @@ func (s Story) text(columns int, flaw string, facts []Fact) string {
 	}
 	if len(s.Facts) == 0 {
 		flaw = s.Conclusion
-	} else if flaw == "" {
-		flaw = factsOnly
 	}
 	b.item("cause: ", flaw)
 	for _, fact := range facts {

@@ -92,6 +92,26 @@ func (o *Outcome) find(w Wanted) (Choice, bool) {
 	return *overdue, true
 }
 
+// Choose gives a violation its bug pattern, if it has one.
+func (o *Outcome) Choose(p checker.Property, v checker.Violation) Choice {
+	choice := Choice{Property: p, Violation: v}
+	i := slices.IndexFunc(o.Mechanisms, func(f mechanism.Finding) bool { return f.Property == p && f.Violation.Is(v) })
+	if i >= 0 {
+		choice.Finding = &o.Mechanisms[i]
+	}
+	return choice
+}
+
+// Violations lists those of one property.
+func (o *Outcome) Violations(p checker.Property) []checker.Violation {
+	for _, v := range o.Verdicts {
+		if v.Property == p {
+			return v.Violations
+		}
+	}
+	return nil
+}
+
 // lists reports whether a finding's violation is among the verdicts. A measurement lists only one of its overlaps.
 func (o *Outcome) lists(f *mechanism.Finding) bool {
 	isSame := func(v checker.Violation) bool { return slices.Equal(v.Events, f.Violation.Events) }

@@ -43,10 +43,12 @@ func (c *client) timerCall(origin *functionCall) *functionCall {
 	c.do(func() {
 		call.by = r.timerThread(c)
 		call.by.beginCall(call, call.by.calls.Begin(faults.Acquire, false))
-		if origin != nil && !origin.enteredStandIn {
-			if r.origins == nil {
-				r.origins = map[int64]int64{}
-			}
+		if r.origins == nil {
+			r.origins = map[int64]int64{}
+		}
+		if origin == nil {
+			r.origins[call.id] = 0
+		} else if !origin.enteredStandIn {
 			r.origins[call.id], origin.enteredStandIn = origin.id, true
 		}
 	})

@@ -8,7 +8,6 @@ import (
 	"github.com/picklock-dev/picklock/checker/anomaly/verdict"
 	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
-	"github.com/picklock-dev/picklock/checker/mechanism"
 )
 
 // Defect picks the violation that names a failing run, among the properties that count; nil counts all. It is the
@@ -72,13 +71,7 @@ func (o *Outcome) Name(choice Choice) Choice {
 func (o *Outcome) namer() func(cause.Violated) Choice {
 	var data *cause.Data
 	return func(v cause.Violated) Choice {
-		choice := Choice{Property: v.Property, Violation: v.Violation}
-		if i := slices.IndexFunc(o.Mechanisms, func(f mechanism.Finding) bool {
-			return f.Property == v.Property && f.Violation.Kind == v.Violation.Kind &&
-				slices.Equal(f.Violation.Events, v.Violation.Events)
-		}); i >= 0 {
-			choice.Finding = &o.Mechanisms[i]
-		}
+		choice := o.Choose(v.Property, v.Violation)
 		if data == nil {
 			data = cause.Join(o.Timeline, o.Timeline.Header.Lock, cmp.Or(o.Evidence, &evidence.Log{}))
 		}

@@ -51,6 +51,7 @@ import (
 // The lines come in this order; those of the strategy, of the kind, of the mechanism and of decisions may be missing. A
 // line such as "oversleep after-2" before the seed says that waiters skip attempts, see runner.Oversleep. The line
 // "flood cut-at-share" after it says that a flood of requests ended the run, see runner.Setup.WholeFlood.
+// A line such as "number 2" before the plan picks one of several violations that fit the lines above it.
 //
 // The plan says what goes wrong and the decisions how long messages and spans of programs take; the seed decides
 // everything else. A decision about something that does not occur has no effect.
@@ -70,6 +71,8 @@ type Replay struct {
 	// Wanted is the violation, and Holds says that it must not be seen.
 	runner.Wanted
 	Holds bool
+	// Number is the place of the violation among those of its property, from 1. It is 0 if Wanted says enough.
+	Number int
 	// Caveats say what the file does not record. They matter only if the run has changed.
 	Caveats []string
 }
@@ -180,6 +183,18 @@ var replayLines = []replayLine{
 		r.Mechanism = value
 		return nil
 	}, func(r *Replay) string { return r.Mechanism }},
+	{"number", "2", true, func(r *Replay, value string) (err error) {
+		r.Number, err = strconv.Atoi(value)
+		if err != nil || r.Number < 1 {
+			return errors.New("want a number from 1")
+		}
+		return nil
+	}, func(r *Replay) string {
+		if r.Number > 0 {
+			return strconv.Itoa(r.Number)
+		}
+		return ""
+	}},
 }
 
 // judged reads the property that the file tells of.
@@ -380,6 +395,9 @@ func (r *Replay) Play(t *testing.T, setup runner.Setup) (*Played, error) {
 func (r *Replay) judge(outcome *runner.Outcome) *Played {
 	played := &Played{Outcome: outcome, Same: outcome.Hash == r.Hash}
 	played.Choice, played.Shows = outcome.Find(r.sought()...)
+	if all := outcome.Violations(r.Property); played.Same && 0 < r.Number && r.Number <= len(all) {
+		played.Choice = outcome.Choose(r.Property, all[r.Number-1])
+	}
 	if !played.Shows && !r.Holds && r.Mechanism != "" {
 		played.Choice, played.Shows = outcome.Find(runner.Wanted{Property: r.Property, Kind: r.Kind})
 		played.OtherPattern = played.Shows
@@ -451,5 +469,9 @@ func ReplayOf(setup runner.Setup, outcome *runner.Outcome, choice runner.Choice)
 	r.Transport, r.Build = cmp.Or(r.Transport, runner.Direct), buildOf(setup, outcome)
 	r.Strategy = strategy.ForSeed(r.Strategy, r.Seed)
 	r.Plan, r.FixedPlan, r.Decisions, r.Oversleep = outcome.Plan, true, outcome.Decisions, outcome.Oversleep
+	first, _ := outcome.Find(runner.Wanted{Property: r.Property, Kind: r.Kind, Mechanism: r.Mechanism})
+	if !first.Violation.Is(choice.Violation) {
+		r.Number = 1 + slices.IndexFunc(outcome.Violations(r.Property), choice.Violation.Is)
+	}
 	return r
 }

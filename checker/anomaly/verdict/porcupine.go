@@ -7,6 +7,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/anomaly"
+	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/porcupinepage"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
@@ -20,12 +21,16 @@ type Porcupine struct {
 	Report *anomaly.Report
 	// shown is the overlap that the verdicts and the page are about.
 	shown *anomaly.Anomaly
+	// behind is what the page says first, if that overlap is not the violation itself.
+	behind string
 }
 
 // ByPorcupine checks the overlaps of a report for linearizability.
 func ByPorcupine(report *anomaly.Report) Porcupine {
 	second := report.Linearizability()
-	return Porcupine{second, report, cmp.Or(second.Violation, report.Find(anomaly.Overlap))}
+	return Porcupine{
+		Linearizability: second, Report: report, shown: cmp.Or(second.Violation, report.Find(anomaly.Overlap)),
+	}
 }
 
 // OfMeasurement checks the history of a run that has the table's results.
@@ -51,15 +56,17 @@ func (v Porcupine) Overlap() *anomaly.Anomaly { return v.shown }
 
 // About returns the verdicts on the overlap that a violation is, or follows from.
 func (v Porcupine) About(p checker.Property, violation checker.Violation) Porcupine {
-	switch kind := KindOf(p); kind {
-	case anomaly.Overlap:
-		if v.shown != nil && v.shown.From != violation.From { // a bug pattern can be in any overlap
-			v.shown = v.Report.OverlapFrom(violation.From)
-		}
-	case anomaly.StaleWrite, anomaly.Refused:
+	switch kind := KindOf(p); {
+	case kind == anomaly.StaleWrite, kind == anomaly.Refused:
 		v.shown = v.Report.OverlapBehind(*v.Report.Find(kind))
+	case kind == anomaly.Overlap, violation.Kind == findings.KindStaleWrite:
+		v.shown = v.Report.OverlapAmong(violation.Processes, violation.From)
 	default:
 		v.shown = nil
+	}
+	v.behind = ""
+	if v.shown != nil && (KindOf(p) != anomaly.Overlap || v.shown.From != violation.From) {
+		v.behind = "This is the overlap behind the counterexample, in which " + violation.Text + ". "
 	}
 	return v
 }
@@ -106,7 +113,11 @@ func (v Porcupine) Both() []checker.Verdict {
 	default:
 		second.Why = cmp.Or(string(v.Obstacle), "an earlier grant of this run is not linearizable")
 	}
-	if expiry, found := v.Report.ExpiryIn(*a); found {
+	expiry, found := v.Report.ExpiryIn(*a)
+	switch late := a.LastGrant(); {
+	case found && second.Result == checker.Holds && expiry.Node == late.Node && a.Events[0].Node != late.Node:
+		second.Why += fmt.Sprintf("; if %s was granted the lock first and told so late, %s", tl.Name(late.Process), expiry)
+	case found:
 		second.Why += "; " + expiry.String()
 	}
 	return []checker.Verdict{exclusion, second}
@@ -143,6 +154,7 @@ func (v Porcupine) WritePage(w io.Writer) error {
 		caption.Note = fmt.Sprintf("The picture shows only mutual exclusion, which the grant to %s violates. %s",
 			name(v.Overlap().LastGrant()), sentences[1])
 	}
+	caption.Note = v.behind + caption.Note
 	return porcupinepage.Write(w, picture.Model, picture.Info, caption)
 }
 

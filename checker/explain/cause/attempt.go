@@ -123,7 +123,7 @@ func (f Facts) FailureBeforeSilence() *ledger.Entry {
 		repeated := slices.ContainsFunc(sent, func(later *ledger.Entry) bool {
 			return later.Sent > e.Sent && (f.Log.Servers <= 1 || later.Server == e.Server)
 		})
-		if !repeated && (e.Lost(silent.To) || e.Failed(silent.To) && e.Error != noNode && e.Error != nodeExists) {
+		if !repeated && (e.Lost(silent.To) || e.Failed(silent.To) && e.Error != noNode) {
 			return e
 		}
 	}

@@ -66,9 +66,7 @@ type Cause struct {
 	// shape and clockSuspected are for the rerun without clock faults.
 	shape          string
 	clockSuspected bool
-	// sparesRival says that the flaw's name has replaced one that would have blamed the rival.
-	sparesRival bool
-	decisive    []*ledger.Entry // see diagnosis
+	decisive       []*ledger.Entry // see diagnosis
 }
 
 // Headline says what the flaw is, in the words of the run's subject; "" if there is none.

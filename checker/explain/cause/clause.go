@@ -154,7 +154,7 @@ func (d *Data) about(fact Fact, op int) Clause {
 func (d *Data) deciding(op int) []*ledger.Entry {
 	requests := d.Requests(op)
 	if rest := ledger.Filter(requests, func(e *ledger.Entry) bool {
-		return !d.Incidental(e) || !d.Succeeded(op) && (e.Arrived == 0 || e.Error != "" && e.Error != nodeExists)
+		return !d.Incidental(e) || !d.Succeeded(op) && (e.Arrived == 0 || e.Rejected())
 	}); len(rest) > 0 || d.Invocation(op).F == history.Release && d.header.Function() == "" {
 		requests = rest
 	}

@@ -13,14 +13,12 @@ var (
 	})
 	resetHandle = &Repair{
 		id: "errors/handle/*",
-		steps: append([]step{
-			given(neverSent, "No call of this handle has sent a request. If the client library rejects an argument, such as "+
-				"a path, correct that. If a setup or a connection has failed, try it again in the next call."),
-		}, byActivity(
+		steps: byActivity(
 			reconnectOrReset,
-			otherwise("Reset the handle's state on every path out of a hold or an acquire."),
+			otherwise("Reset the handle's state on every path out of a hold or an acquire, and try a failed setup again "+
+				"in the next call. If no call ever works, check whether the client library rejects an argument, such as a path."),
 			also(onZooKeeper, "Allow for a node that has ended with its session."),
-		)...),
+		),
 		Why: "A handle that keeps a hold which is over, or a connection that has failed, refuses all later calls.",
 	}
 
@@ -83,13 +81,12 @@ var (
 		Repair: &Repair{
 			steps: byActivity(
 				reconnectOrReset,
-				given(existingParent, "The acquire fails because a parent node exists. Treat that reply as success when you "+
-					"create the path."),
-				on(sentNothing, "The acquire fails without a request. Correct what its error names: an argument that the client "+
-					"library rejects, such as a path, or state of the handle that refuses a free lock."),
+				given(existingParent, "Treat the reply that a parent node exists as success when you create the path."),
+				on(sentNothing, "Correct what the error names: an argument that the client library rejects, such as a path, "+
+					"or state of the handle that refuses a free lock."),
 				on(errorReply, "Correct the request that gets the error, or handle that error and try again."),
 				on(onRedis|keptConnection, dropTheConnection),
-				on(requestFailed, "The request fails or gets no reply. Connect again after a failure, and repeat the request."),
+				on(requestFailed, "Connect again if a request fails or gets no reply, and repeat the request."),
 				on(wasRefused, retryAfterRival),
 				otherwise("Wait or fail only while another holder has the lock, and check how the reply is read."),
 			),
@@ -107,11 +104,11 @@ var (
 		id: "errors/needless/release",
 		steps: byActivity(
 			reconnectOrReset,
-			on(sentNothing, "The call fails without a request. Find what stops it in its process, such as missing state or a "+
-				"context that has ended."),
+			on(sentNothing, "Check what can stop the call in its process, such as missing state or a context that has "+
+				"ended."),
 			on(otherToken, matchTheToken),
 			on(onRedis|keptConnection, dropTheConnection),
-			on(requestFailed, "The request fails or gets no reply. Correct it, or handle that failure and try again."),
+			on(requestFailed, "Correct the request, or handle its failure and try again."),
 			otherwise("Use the [key] and the token of this very hold, and check how the reply is compared."),
 		),
 		Why: "A valid holder is refused if another attempt has replaced its token, or if a success is misread.",
@@ -129,8 +126,8 @@ var (
 		About: "a query fails, and no fault excuses it",
 		needs: when(has(Faulted, by(ledger.Query), failure)),
 		Repair: &Repair{
-			steps: only("Return an error only if a request has failed. A missing [key], or that of another holder, is an " +
-				"answer."),
+			steps: only("Return an error only if a request has failed. Treat a missing [key], or that of another holder, " +
+				"as an answer."),
 			Why: "A free lock often has no data on the server.",
 		},
 	})

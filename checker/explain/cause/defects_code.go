@@ -16,11 +16,8 @@ var (
 	})
 	handleFatalError = &Repair{
 		id: "code/panic/*",
-		steps: []step{
-			given(faultlessPanic, "Correct the code at the cited line, which fails without any fault. Catching the error "+
-				"would only hide the mistake, unless it is an expected result such as a refusal."),
-			otherwise("Handle the error at the cited line, also in timers and background tasks, and return it to the caller."),
-		},
+		steps: only("Correct the code at the cited line. If its error is a failed request or an expected result, such as " +
+			"a refusal, handle it there and return it to the caller. Do that in timers and background tasks too."),
 		Why: "Any request can fail or find its key gone, and an error that nothing handles ends the process.",
 	}
 

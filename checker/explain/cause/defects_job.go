@@ -12,13 +12,14 @@ var (
 		FixedInPlace: true,
 		Repair: &Repair{
 			steps: []step{
-				on(earlierAttempt, "The cleanup of a failed attempt arrives after the next one has won. Use a new token for "+
-					"each attempt; with a library, turn off its retries and call it again yourself.").fixes(LateCleanup),
-				on(sentInVain, "The lock is released after a request for it has failed; some libraries do that after a renewal. "+
-					"Renew with a request that leaves the [key] alone when it fails, or stop the work before the release.").
+				on(earlierAttempt, "Use a new token for each attempt, so that the cleanup of a failed one cannot remove the "+
+					"next. With a library, turn off its retries and call it again yourself.").fixes(LateCleanup),
+				on(sentInVain, "Check whether a failed request leads to the release, as a failed renewal does in some "+
+					"libraries. Renew with a request that leaves the [key] alone when it fails, or stop the work before the "+
+					"release.").
 					fixes(FailedRenewal),
-				on(beforeTheWork, "Move the release behind the work. It is sent before the work begins, as by a block, a helper "+
-					"or an async function that has already returned.").fixes(EarlyRelease),
+				on(beforeTheWork, "Move the release behind the work. Check for a block, a helper or an async function that "+
+					"returns before the work begins.").fixes(EarlyRelease),
 				given(afterFault, "Release only after all the work has ended. Wait for the work, and do not let a failed "+
 					"renewal or another error release the lock while it runs.").fixes(EarlyRelease),
 				otherwise("Release only after all the work has ended: await it, and join its threads first.").fixes(EarlyRelease),
@@ -37,9 +38,8 @@ var (
 		id: "overlap/unlocked/lost",
 		steps: []step{
 			on(onZooKeeper, "Check that your own node still exists before you go on. Once it is gone, [stop]."),
-			on(isJob, "Check the result of each request for the lock. Unless it shows that the lock is still yours, "+
-				"[stop].").showing(noRenewalSeen),
-			otherwise("Check the result of each renewal. Once one is refused, or none has succeeded for a lease, [stop]."),
+			otherwise("Check the result of each renewal or other request for the lock. Once one shows that the lock is no " +
+				"longer yours, or none has succeeded for a lease, [stop]."),
 		},
 		Why: "A refused renewal means that another client can hold the lock already.",
 	}
@@ -54,7 +54,7 @@ var (
 		Repair: &Repair{
 			steps: []step{
 				otherwise("Check the result of the acquire, and return without the work unless it was granted."),
-				also(severalServers, "That takes a majority of the servers."),
+				also(severalServers, "Count a majority of the servers for that."),
 			},
 			Why: "Many clients report a refusal or a timeout as a false result, and not as an error.",
 		},
@@ -70,8 +70,8 @@ var (
 	workOnlyAfterGrant = &Repair{
 		id: "overlap/unlocked/error",
 		steps: []step{
-			given(noAcquire, "Request the lock on every path to the work, and wait for the reply before it begins."),
-			otherwise("Begin the work only after the acquire has succeeded. Treat an error or a timeout as a refusal."),
+			otherwise("Begin the work only after an acquire has succeeded, on every path, and wait for its reply. Treat " +
+				"an error or a timeout as a refusal."),
 			also(isJob|knewItHadNoLock, "If it is meant to run without the lock then, declare {FailsOpen}."),
 		},
 		Why: "A request that fails says nothing about the lock, which another machine may hold.",
@@ -92,8 +92,8 @@ var (
 		needs:    when(has(OtherKey)),
 		Repair: &Repair{
 			steps: []step{
-				given(membership, "Two machines conclude from the keys of all that they have won. Compare only values that "+
-					"all of them read alike, or decide by one atomic request on a common key."),
+				given(membership, "Elect the winner only by values that all machines read alike, or decide by one atomic "+
+					"request on a common key."),
 				on(nameHasHost, "Leave the host out of the lock's name: all machines must ask for the same one."),
 				on(nameHasTime, "Leave the date or time out of the lock's name, or round it to the period."),
 				otherwise("Build the lock's name in one place, and only from what the work is about, so that all callers ask " +
@@ -144,24 +144,22 @@ var (
 		id: "overlap/outlived/not-stopped",
 		steps: []step{
 			given(loopBlocked, unblockTheLoop),
-			on(isJob, "No fault keeps the job from renewing, and no renewal comes within the TTL. Renew every third of it, "+
-				"or make it longer than the work. The work must still stop if that fails.").showing(unhindered),
-			on(onZooKeeper, stopWithTheSession),
+			on(onZooKeeper, stopWithTheSession+" "+checkTheDeadline),
 			on(errorReply, "Correct the renewal, or handle the error that it gets. If none succeeds for a lease, [stop]."),
-			given(endedEarly, "The hold ends because no renewal has completed. Give a renewal time for its reply, but well "+
-				"below the lease, and send the next one while the lease lasts."),
-			otherwise("Set a timer that does not wait for the renewals, and [stop] before a lease has passed since the last " +
-				"successful one was sent. Leave a margin for drift, such as 1 % of the lease."),
+			given(endedEarly, "Give a renewal time for its reply, but well below the lease, and send the next one while "+
+				"the lease lasts."),
+			on(isJob, "Check that a renewer starts, and repeats every third of the lease until the release. Also set a "+
+				"timer that does not wait for it, and [stop] before the lease ends.").showing(leftAlone),
+			otherwise("Set a timer that does not wait for the renewals, and [stop] before the lease " +
+				"ends. " + checkTheDeadline),
 		},
 		Why: "A holder that cannot reach the server is not told that its lease has ended, so it has to keep the time " +
 			"itself.",
 	}
 
 	OverlapOutlivedRenewalEnded = define(Kind{
-		Name:     "overlap/outlived/renewal-ended",
-		About:    "renewals stop or fail before the work ends, and the lease runs out",
-		presumes: renewerGone,
-		plain:    "the lease runs out during the work, and no renewal reaches the server in time",
+		Name:  "overlap/outlived/renewal-ended",
+		About: "the lease runs out during the work, and no renewal reaches the server in time",
 		needs: when(has(Replied), has(LeftAlone), has(Expired), has(Working)).
 			or(has(Renewed), has(LeftAlone), has(Expired), has(Working)),
 		Repair: renewUntilRelease,
@@ -173,16 +171,15 @@ var (
 			on(shortTTL, sendTheLease),
 			given(renewerEnded, keepRenewing),
 			given(earlierFailure, keepRenewing),
-			given(renewsInline, "The call renews between the pieces of its work, and too seldom. Renew before each piece, or "+
-				"make the TTL longer than the work between two renewals."),
-			on(isJob, "No renewal reaches the server. If the job has a renewer, let it outlive a failed connection and "+
-				"open a new one. Otherwise add one, or make the TTL and the declared {Lease} much longer than all the "+
-				"work of a call.").showing(noRenewalSeen),
+			given(renewsInline, "Renew before each piece of the work, or make the TTL longer than the work between two "+
+				"renewals."),
 		}, byActivity(reconnectToRenew,
 			on(requestFailed, keepRenewing),
 			otherwise("Keep renewing until the release, also after an error. Start a new renewer for each hold, and do "+
 				"not let it end with the acquire."),
-			given(renewerHangs, "The renewer must outlive that error.").besides(),
+			given(renewerHangs, "Let the renewer outlive that error.").besides(),
+			also(onRedis|isJob, "If the job has no renewer, add one, or make the TTL and the declared {Lease} much longer "+
+				"than all the work of a call."),
 		)...),
 		Why: "One lost reply is normal. A renewer that ends on it lets the lease run out under a holder that is well.",
 	}
@@ -200,11 +197,10 @@ var (
 				given(oldVote, "Count the lease from the oldest vote of the majority, and work only if enough of it is left. "+
 					"Give back the votes of an attempt that has failed."),
 				given(loopBlocked, unblockTheLoop),
-				on(renewsTooLate, "The renewal comes after the TTL has ended. Renew every third of the TTL, also while a piece "+
-					"of work runs."),
-				on(onRedis|isJob, "No renewal is sent in time. If the job has a renewer, check that it starts, that the work "+
-					"does not block it, and that it gets as far as its request. Otherwise add one, or make the TTL and the "+
-					"declared {Lease} much longer than all the work of a call."),
+				on(renewsTooLate, "Renew every third of the TTL, also while a piece of work runs."),
+				on(onRedis|isJob, "If the job has a renewer, check that it starts, that the work does not block it, and "+
+					"that it gets as far as its request. Otherwise add one, or make the TTL and the declared {Lease} much "+
+					"longer than all the work of a call."),
 			},
 			Why: "The server frees the lock when its TTL ends, whether or not the work has. Each piece of work takes up to " +
 				"the declared longest time.",
@@ -418,11 +414,9 @@ var (
 	})
 
 	StuckIdleNoRequest = define(Kind{
-		Name:     "stuck/idle/no-request",
-		About:    "the job is called, and no machine asks for the lock any more",
-		presumes: neverGoesOn,
-		plain:    "the job is called, and no machine asks for the lock in time",
-		needs:    when(has(SentNothing, ofJob)),
-		Repair:   resetLocalState,
+		Name:   "stuck/idle/no-request",
+		About:  "the job is called, and no machine sends a request in time",
+		needs:  when(has(SentNothing, ofJob)),
+		Repair: resetLocalState,
 	})
 )

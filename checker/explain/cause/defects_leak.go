@@ -37,8 +37,8 @@ var (
 		About: "an acquire brings back the key that another client has released",
 		needs: when(has(Revived)),
 		Repair: &Repair{
-			steps: only("Do not write back a value that was read: its holder can have released it since. A refused caller " +
-				"should write nothing."),
+			steps: only("Do not write back a value that was read: its holder can have released it since. Write nothing " +
+				"after a refusal."),
 			Why: "Nobody owns the value any more, so nobody releases it, and all callers wait until it expires.",
 		},
 	})
@@ -51,11 +51,11 @@ var (
 		Repair: &Repair{
 			steps: []step{
 				on(onZooKeeper, "Make the node ephemeral."),
-				on(ttlRemoved, "A later write removes the key's TTL. Send the TTL with that write too, or use KEEPTTL."),
+				on(ttlRemoved, "Send the TTL with each later write to the key too, or use KEEPTTL."),
 				on(inCollection, "Give the key a TTL in the request that adds the holder, and let each member expire too."),
 				otherwise("Set the TTL in the request that takes the lock, as in SET key token NX PX ttl. With a library, pass " +
 					"its option for the expiry."),
-				also(inPython|onRedis, "The lock of redis-py takes that as timeout=, in seconds.").showing(plainKey),
+				also(inPython|onRedis, "With the lock of redis-py, pass timeout=, in seconds.").showing(plainKey),
 				given(releasedInVain, "Also let a release that has not removed the [key] try again, or fail.").besides(),
 			},
 			Why: "A client can crash or lose a reply after any request. If the key has no TTL then, nothing ever removes it.",
@@ -149,17 +149,14 @@ var (
 	completeRelease = &Repair{
 		id: "stuck/leaked/release",
 		steps: []step{
-			given(lostPermit, "A count cannot tell that a fault has lost a permit. Keep an entry for each holder, with an "+
-				"expiry of its own."),
+			given(lostPermit, "Keep an entry for each holder, with an expiry of its own, since a count cannot tell that a "+
+				"permit was lost."),
 			on(otherToken, matchTheToken),
-			on(sentNothing, "The release returns success without having sent a request. Send it on every path, and wait for "+
-				"its reply."),
-			given(onlyRead, "The release only reads the [key]. Look for an error, an early return or a wrong comparison "+
-				"after that read."),
+			on(sentNothing, "Send the release on every path, and wait for its reply."),
 			on(requestFailed, "Repeat a release whose request fails, or return its error."),
 			given(abortedTransaction, repeatTransaction),
 			on(severalServers, undoOnEveryServer),
-			otherwise(undoTheAcquire),
+			otherwise(undoTheAcquire + " " + checkAfterRead),
 		},
 		Why: "Whatever a release leaves still counts as a holder.",
 	}

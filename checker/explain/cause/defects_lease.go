@@ -9,8 +9,8 @@ import (
 var (
 	OverlapOutlivedNoDeadline = define(Kind{
 		Name:      "overlap/outlived/no-deadline",
-		About:     "a holder goes on although a fault has let its lease run out",
-		aboutWork: "the work goes on although a fault has let its lease run out",
+		About:     "a holder goes on after its lease has run out",
+		aboutWork: "the work goes on after its lease has run out",
 		needs:     when(has(Overdue)),
 		Repair: &Repair{
 			steps: []step{
@@ -53,9 +53,9 @@ var (
 		id: "overlap/expired/clock",
 		steps: []step{
 			on(onZooKeeper, "Measure durations on the monotonic clock, and let the session end a dead holder's lock."),
-			on(relativeTTL, "Measure the lease on the monotonic clock, and leave a margin for drift, such as 1 % of the "+
-				"lease."),
-			given(serverClock, "The clock that decides expiry is a server's. Let it only slew, and have the resource check a "+
+			on(relativeTTL, "Measure the lease on the monotonic clock, and not on the wall clock. Count it from when the "+
+				"request was sent, and leave a margin for drift, such as 1 % of the lease."),
+			given(serverClock, "Let the server's clock that decides expiry only slew, and have the resource check a "+
 				"fencing token."),
 			otherwise("Decide expiry by the server's clock, with a relative TTL or its TIME, and never by a client's."),
 		},
@@ -135,8 +135,8 @@ var (
 		needs: when(has(Held), has(SessionExpired)),
 		Repair: &Repair{
 			steps: []step{
-				on(onZooKeeper, "End the hold when the server has not answered for the session timeout that it granted, which "+
-					"can be shorter than the one you asked for."),
+				on(onZooKeeper, "End the hold before the session can have expired. "+checkTheDeadline+" Use the session "+
+					"timeout that the server has granted, which can be shorter than the one you asked for."),
 				also(replicas, "In an ensemble, count only writes as answers, and allow half that time."),
 			},
 			Why: "A partitioned client learns of its session's expiry only when it reconnects, and a partitioned server goes " +
@@ -180,13 +180,12 @@ var (
 	correctTTL = &Repair{
 		id: "overlap/expired/short-ttl",
 		steps: []step{
-			on(zeroTTL, "The cited request sends a TTL of zero or less. Check the unit in which the client takes the lease."),
+			on(zeroTTL, "Send a positive TTL, and check the unit in which the client takes the lease."),
 			on(onZooKeeper, "Ask for the declared lease as the session timeout."),
-			on(wrongUnit, "The TTL is far from the lease, so check its unit. EX and EXPIRE take seconds, and PX and PEXPIRE "+
-				"take milliseconds."),
+			on(wrongUnit, "Check the unit of the TTL: EX and EXPIRE take seconds, and PX and PEXPIRE take milliseconds."),
 			otherwise(sendTheLease),
 			on(onRedis, inRenewalsToo).showing(hasRenewer).besides(),
-			also(steadyTTL, "If the TTL is right, correct {Lease}."),
+			also(onRedis, "If the TTL is right, correct {Lease}."),
 		},
 		Why: "With a shorter TTL the lock ends under its holder, and with a longer one a crash blocks the others for that " +
 			"long.",
@@ -202,8 +201,7 @@ var (
 		id: "overlap/expired/late-start",
 		steps: []step{
 			given(failedRenewal, "Move the deadline only when a renewal has succeeded."),
-			otherwise("Count the lease from before the request was sent. With a margin for drift, such as 1 % of the " +
-				"lease, the hold then ends before the key does. " + refuseLateGrant),
+			otherwise(checkTheDeadline + " " + refuseLateGrant),
 		},
 		Why: "The TTL runs from the execution of the request, and its reply can take any time.",
 	}
@@ -224,7 +222,7 @@ var (
 		Repair: &Repair{
 			steps: []step{
 				otherwise("Start the renewal with each successful acquire."),
-				also(renews|noRenewer, "If the lock has a fixed lease, do not declare {Renews}."),
+				also(renews, "If the lock has a fixed lease, do not declare {Renews}."),
 			},
 			Why: "Holders of a lock that renews may work for longer than one lease.",
 		},
@@ -265,11 +263,9 @@ var (
 	})
 
 	OverlapUnrenewedStopped = define(Kind{
-		Name:     "overlap/unrenewed/stopped",
-		Also:     LeaseClass,
-		About:    "renewal stops, or does not start in one hold, although none has failed",
-		presumes: noFailedRenewal,
-		plain:    "renewal stops, or does not start in a later hold, after one has failed",
+		Name:  "overlap/unrenewed/stopped",
+		Also:  LeaseClass,
+		About: "renewal stops, or does not start in one hold",
 		needs: when(has(NoRenewal), has(RenewerEnded)).
 			or(has(NoRenewal), has(RenewalPeriod), lacks(WaitsAt), lacks(Fault)),
 		Repair: renewUntilRelease,
@@ -289,14 +285,12 @@ var (
 			on(shortTTL, sendTheLease+" "+inRenewalsToo).showing(hasRenewer),
 			on(shortTTL, sendTheLease),
 			given(loopBlocked, unblockTheLoop),
-			on(sentInVain, "The last request for the key fails, or leaves its TTL as it was. Correct that request, or repeat "+
-				"it after a failure."),
+			on(sentInVain, "Check that the last request for the key sets its TTL, and repeat it after a failure."),
 			given(earlierFailure, keepRenewing),
-			given(promptRenewal, "No renewal can make up for such a delay or pause, so the holder has to keep the time "+
-				"itself: [stop] "+oneLeaseLater),
-			given(renewsOften, "Other renewals come in time. Find what holds up or skips this one, such as the work, a slow "+
-				"request or an early return."),
-			otherwise("Renew every third of the lease, from a timer that neither the work nor a slow request can hold up."),
+			given(promptRenewal, "Keep the time in the holder, since no renewal can make up for a long delay or pause: "+
+				"[stop] before the lease ends. "+checkTheDeadline),
+			otherwise("Renew every third of the lease, from a timer of its own. Check what can hold up or skip a renewal: " +
+				"the work, a slow request, or an early return, as after another request was refused."),
 		},
 		Why: "A renewal that is due near the end of the lease leaves no time for latency or a retry.",
 	}

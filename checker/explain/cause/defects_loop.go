@@ -21,17 +21,16 @@ var (
 			steps: []step{
 				on(steppedDown, "Do no duty after the loop has stepped down. Finish the last one before the release, and cancel "+
 					"and wait for any timer or thread that does them.").fixes(AfterRelease),
-				on(sentTheirToken, "Two machines send the same token. Make a new random one for each acquire.").fixes(SharedToken),
-				on(wasDeleted, "Another machine deletes the leader's [key]. Let each machine release only a lock that it still "+
-					"owns.").fixes(DeletedByPeer),
+				on(sentTheirToken, "Make a new random token for each acquire.").fixes(SharedToken),
+				on(wasDeleted, "Let each machine release only a lock that it still owns.").fixes(DeletedByPeer),
 				on(onZooKeeper, "Do the duty only after an acquire has succeeded, and check before each one that your node "+
 					"still exists. Stop at an error or a disconnect, and then acquire again.").fixes(NotHeld),
 				on(renewedForeign, "Renew with one script that sets the TTL only if the key still has your token, as a "+
-					"library's own method does. Its refusal is the signal to step down.").fixes(NotHeld),
+					"library's own method does. Step down when it is refused.").fixes(NotHeld),
 				on(wasRefused, "Check the result of each acquire and renewal. After a refusal, do no duty until a new acquire "+
 					"has succeeded.").fixes(NotHeld),
-				on(requestFailed, "The last request has failed or has had no reply. Before each duty, check that the last "+
-					"successful acquire or renewal was sent less than a lease ago.").fixes(NotHeld),
+				on(requestFailed, "Check before each duty that the last successful acquire or renewal was sent less than a "+
+					"lease ago, on the monotonic clock.").fixes(NotHeld),
 				otherwise("Renew or check the lock before each duty, and step down when that is refused or none has succeeded " +
 					"for a lease.").fixes(NotHeld),
 			},
@@ -105,7 +104,7 @@ var (
 				on(requestFailed, replaceTheConnection).showing(deadWrites).fixes(AfterError),
 				on(requestFailed, reconnectToLead).showing(unconnected).fixes(AfterError),
 				on(waitEnded, keepAcquiring).fixes(AfterError),
-				on(requestFailed, limitTheWait+" The loop must outlive that error.").fixes(AfterError),
+				on(requestFailed, limitTheWait+" Let the loop outlive that error.").fixes(AfterError),
 				on(keyExpired, acquireAfterExpiry).fixes(AfterExpiry),
 				on(wasRefused, acquireAfterRefusal).fixes(AfterRefusal),
 				otherwise("Keep trying to acquire after a refusal, an error or a lost lock.").fixes(AfterSuccess),

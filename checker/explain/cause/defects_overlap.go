@@ -49,14 +49,13 @@ var (
 		FixedInPlace: true,
 		Repair: &Repair{
 			steps: []step{
-				on(sentTheirToken, "The release sends the token of the other hold. Give each call its own lock object and "+
-					"token, and keep them in local variables."),
+				on(sentTheirToken, "Give each call its own lock object and token, and keep them in local variables."),
 				on(onZooKeeper, "Delete only a node that this call has created, and whose name no later holder can have, such "+
 					"as a sequential node with a random prefix."),
 				on(inScript, "Let the script delete the key only if it still has the token of this hold, and make a new random "+
 					"token for each acquire."),
-				given(readOtherValue, "The release has read the other hold's value, and deletes the key all the same. Make a "+
-					"new random token for each acquire, and compare it and delete the key in one script."),
+				given(readOtherValue, "Check how the release compares the value that it reads. Make a new random token for "+
+					"each acquire, and compare it and delete the key in one script."),
 				on(readFirst|uniqueTokens, "Compare the token and delete the key in one script, and not in two requests."),
 				on(uniqueTokens, "Release with one script that deletes the key only if it still has your token, as a library's "+
 					"own method does."),
@@ -99,9 +98,9 @@ var (
 		FixedInPlace: true,
 		Repair: &Repair{
 			steps: []step{
-				on(onZooKeeper, "Do not delete another client's node. An ephemeral node ends with its holder's session."),
+				on(onZooKeeper, "Do not delete another client's node, which ends with its session if it is ephemeral."),
 				on(inScript, "Let the script remove a holder only after its whole lease has passed on the server's clock."),
-				on(hasTTL, "Do not delete a lock that you have not acquired. Its TTL frees it if its holder has died."),
+				on(hasTTL, "Do not delete a lock that you have not acquired, and let its TTL free it if its holder has died."),
 				otherwise("Do not delete another's lock: give it a TTL and let the server expire it, or test and replace it in " +
 					"one script."),
 			},
@@ -130,8 +129,7 @@ var (
 		id: "overlap/deleted/background",
 		steps: []step{
 			on(onZooKeeper, "Let the cited request delete only a node of its own hold or attempt, or remove it."),
-			on(ownLock, "The cited request deletes a key that its own machine still holds. Remove it, or let it check the "+
-				"token of the hold that has started it."),
+			on(ownLock, "Remove the cited request, or let it check the token of the hold that has started it."),
 			otherwise("Remove the cited request, or let it compare its own token and delete in one atomic step. If a hold " +
 				"has started it, stop it at the release."),
 		},
@@ -150,8 +148,7 @@ var (
 		id: "overlap/overwritten/renewal",
 		steps: []step{
 			on(onZooKeeper, "Write only to a node of your own session, and treat a missing one as the loss of the lock."),
-			on(wasRefused, "The last request changes nothing on the server. Check the renewal's reply, and treat a refusal "+
-				"as the loss of the lock."),
+			on(wasRefused, "Check the renewal's reply, and treat a refusal as the loss of the lock."),
 			on(noRenewalCited, "When no renewal has succeeded for a lease, [stop]."),
 			on(recreated, "Do not create the key again in a renewal. Treat a missing key as the loss of the lock."),
 			on(inScript, "Let the script change the key only if it still has your token, and treat any other result as the "+
@@ -161,7 +158,7 @@ var (
 			given(inBackground, "Let the cited request write only in a script that checks its own token, or remove it. If a "+
 				"hold has started it, stop it when that hold ends."),
 			otherwise("Renew with one script that sets the TTL only if the key still has your token, as a library's own " +
-				"method does. Any other result of it is the loss of the lock. " + lostWithoutReply),
+				"method does. Treat any other result as the loss of the lock. " + lostWithoutReply),
 		},
 		Why: "After a pause the key can be another's. A plain EXPIRE or SET succeeds on it, and hides the loss.",
 	}
@@ -185,11 +182,10 @@ var (
 	takeAtomically = &Repair{
 		id: "overlap/overwritten/acquire",
 		steps: []step{
-			given(wonInVain, "The cited write takes the lock over, and the acquire reports a refusal. Test the expiry and "+
-				"take over in one script, and return success if that has written."),
+			given(wonInVain, "Test the expiry and take over in one script, and return success if that has written."),
 			on(setOnlyTTL, "Set the TTL only if the lock was taken, in the same request: SET key token NX PX ttl."),
-			given(readOtherValue, "The acquire has read the holder's value, and replaces it all the same. If it took that "+
-				"for expired, check the time that an attempt stores and how it is compared. Or let the server end the lock."),
+			given(readOtherValue, "If the acquire takes the holder's value for expired, check the time that an attempt "+
+				"stores and how it is compared. Or let the server end the lock."),
 			on(afterRefusal, "Do not write to the [key] after the acquire was refused. Skip the work or try again, and let a "+
 				"dead holder's lock expire."),
 			on(onZooKeeper, "Take the lock by creating an ephemeral node, which fails if it exists, and do not write to "+
@@ -197,6 +193,7 @@ var (
 			on(inScript, "Let the script refuse, and write nothing, while the key is another's."),
 			otherwise("Test and take the lock in one atomic request that leaves a held key alone, such as SET key token NX " +
 				"PX ttl, or one script."),
+			also(isLoop|onRedis, "Renew with a script that compares the token first."),
 		},
 		Why: "A rival can get in between a test and a write. Both then find the lock free, and the later write replaces " +
 			"the earlier.",
@@ -282,8 +279,8 @@ var (
 		steps: []step{
 			on(onZooKeeper|isLock, "Succeed only when a new listing, sorted by sequence number alone, shows your node first. "+
 				"List again after every watch event, missing predecessor or error, and fail on a timeout."),
-			on(onZooKeeper, "Go on only if the acquire has succeeded, and not after an error or a timeout. It succeeds when "+
-				"a new listing, sorted by sequence number alone, shows your node first."),
+			on(onZooKeeper, "Go on only if the acquire has succeeded, and not after an error or a timeout. Let it succeed "+
+				"only when a new listing, sorted by sequence number alone, shows your node first."),
 		},
 		Why: "A predecessor can disappear because it gave up, while an older node still holds the lock.",
 	}

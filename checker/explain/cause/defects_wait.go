@@ -34,8 +34,8 @@ var (
 		Repair: &Repair{
 			steps: byActivity(
 				reconnectToAcquire,
-				on(waitEnded, "The client gives the request up, and the call sends no other. Return that error, or make the "+
-					"next attempt on a new connection."),
+				on(waitEnded, "When the client gives a request up, return that error, or make the next attempt on a new "+
+					"connection."),
 				otherwise("Give the client a timeout for connecting and for each request, well below the lease."),
 			),
 			Why: "A request or a reply can be lost without any error, and many clients wait for ever by default.",
@@ -93,9 +93,8 @@ var (
 		id: "stuck/asleep/notified",
 		steps: []step{
 			on(onRedis, reconnectToAcquire).showing(connectionLost),
-			given(slowPolling, "The waiter does go on, but too late. Shorten its pause, and limit any backoff."),
-			given(lastFailed, "A request of the call fails or gets no reply, and the call then falls silent. Let a timeout "+
-				"end the wait for each reply. After any error, try again or return that error."),
+			given(slowPolling, "Shorten the waiter's pause, and limit any backoff."),
+			given(lastFailed, "Let a timeout end the wait for each reply. After any error, try again or return that error."),
 			on(onZooKeeper, "Wait in a loop: look again after each event, and at once if the node to watch is already gone."),
 			given(polling, "Keep trying in a loop, with pauses of at most the lease, also after an error."),
 			otherwise("Wait in a loop: try again once the subscription is set, after each notification, and after a timeout " +
@@ -128,9 +127,10 @@ var (
 	resetLocalState = &Repair{
 		id: "stuck/asleep/no-request",
 		steps: append([]step{
-			on(isJob, "The call goes on by itself, but later than the job may take to recover. Shorten its pause, or "+
-				"declare that time as {Recovery}.").showing(goesOn),
+			on(isJob, "Shorten the call's pause, or declare that time as {Recovery}.").showing(goesOn),
 		}, byActivity(reconnectOrReset,
+			on(isJob, resetTheFlags+" If it waits for a notification, check whether its event can have passed already, "+
+				"and look at the lock again before waiting."),
 			otherwise(resetTheFlags),
 			given(hangs, "Also reset any flag or mutex in a [finally].").besides(),
 		)...),

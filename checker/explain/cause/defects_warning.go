@@ -119,7 +119,7 @@ var (
 	WarnInterleavingError = define(Kind{
 		Name: "interleaving-error",
 		Repair: &Repair{
-			steps: only("Another call can change the state between two requests. Expect that at the cited request: handle " +
+			steps: only("Expect at the cited request that another call has changed the state since the last one: handle " +
 				"its error as a refusal, read the state again, or decide in one atomic request."),
 			Why: "The call succeeds before, during and after another one, and fails only if that one moves on between two of " +
 				"its steps.",

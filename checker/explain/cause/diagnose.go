@@ -90,7 +90,7 @@ func (d *Data) diagnose(v checker.Violation, c *Cause) {
 	}
 	c.Flaw, c.FlawClauses, c.decisive = x.Flaw, x.facts, x.decisive
 	if x.Kind != nil && r.isNamed(blamesRival) {
-		c.sparesRival, c.Kind = true, x.Kind
+		c.Kind = x.Kind
 		c.Source, c.Signature = x.facts[0].Source, d.signature(&x.facts[0])
 	}
 	if x.source != nil {

@@ -2,8 +2,6 @@ package cause
 
 import (
 	"strings"
-
-	"github.com/picklock-dev/picklock/checker/facts/subject"
 )
 
 // Repair is one change to a program. Names share one only if that change removes them all.
@@ -130,16 +128,4 @@ func (p Program) repairOf(name string) *Repair {
 		return nil
 	}
 	return flaw.Kind.Repair
-}
-
-// UsualFix is the fix for a name on one kind of server, without the facts of a run. It is "" if there is none.
-func UsualFix(name string, zooKeeper bool) string {
-	for _, s := range []*subject.Subject{subject.Lock, subject.Job, subject.Loop} {
-		p := Declared("", s, zooKeeper)
-		p.traits &^= inGo
-		if p.Fix(name) != "" {
-			return p.Fix(name)
-		}
-	}
-	return ""
 }

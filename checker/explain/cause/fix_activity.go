@@ -8,32 +8,31 @@ import (
 func byActivity(disconnected string, silent ...step) []step {
 	return append([]step{
 		given(loopBlocked, unblockTheLoop),
-		given(sessionGone, "Create a new ZooKeeper client when the session has expired. Every call of the "+
-			"old one fails from then on."),
+		given(sessionGone, "Create a new ZooKeeper client when the session has expired, since every call of the old one "+
+			"then fails."),
 		given(deadWrites, replaceTheConnection),
-		given(lateTimeout, "The client waits too long for a lost reply. Set its timeout well below the lease."),
+		given(lateTimeout, "Set the client's timeout for a reply well below the lease."),
 		given(hangs, "Give the client a timeout for connecting and for each request, well below the lease. "+
-			"It must close the connection, so that the next attempt uses a new one."),
+			"Close the connection then, so that the next attempt uses a new one."),
 		given(unconnected, disconnected),
 	}, silent...)
 }
 
-const unblockTheLoop = "Nothing else runs while the event loop is blocked, not even a renewal. Move the blocking " +
-	"code to another thread and wait for that before the release, or use its asynchronous form."
+const unblockTheLoop = "Move the blocking code to another thread and wait for that before the release, or use its " +
+	"asynchronous form. While the event loop is blocked, not even a renewal runs."
 
 // A client library can fail a call on a dead connection without any trace. So these steps cannot claim that the program
 // has stopped calling it.
 const (
-	replaceTheConnection = "The client keeps writing to a connection that has ended. Close it after an error, and " +
-		"connect again."
-	reconnectToAcquire = "After a connection has failed, open a new one to the current server, with pauses of at most " +
-		"the lease. A retry on the old one fails without a request."
-	reconnectToRenew = "No renewal gets through after the connection has failed. Make sure that the renewer outlives " +
-		"that error, and that its next attempt uses a new connection."
-	reconnectToLead = "No request follows the loss of the connection. Make sure that the loop outlives that error, and " +
-		"that its next attempt uses a new connection."
-	reconnectOrReset = "No connection has worked since one failed. If the client does not connect again, make it do " +
-		"so. Also check that the error leaves no flag, mutex or other state set."
+	replaceTheConnection = "Close a connection after an error, and connect again."
+	reconnectToAcquire   = "After a connection has failed, open a new one to the current server, with pauses of at most " +
+		"the lease. Do not retry on the old one."
+	reconnectToRenew = "Make sure that the renewer outlives a failed connection, and that its next attempt uses a new " +
+		"connection."
+	reconnectToLead = "Make sure that the loop outlives a failed connection, and that its next attempt uses a new " +
+		"connection."
+	reconnectOrReset = "If the client does not connect again after a failure, make it do so. Also check that the " +
+		"error leaves no flag, mutex or other state set."
 )
 
 // showing limits a step to the runs with a sign.

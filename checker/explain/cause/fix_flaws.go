@@ -70,9 +70,8 @@ var flawRepairs = []flawRepair{
 		"Let the holder stop at a deadline: one lease after its last successful acquire or renewal was sent, less a "+
 			"margin for drift, such as 1 % of the lease. "+refuseLateGrant+" Have the resource check a fencing token."),
 	ofFlaw("late-signal", LateLeaseSignal, leaseOver,
-		"Signal the loss before the lease can have ended: one lease after the last successful acquire or renewal was "+
-			"sent, less a margin for drift, such as 1 % of the lease. "+refuseLateGrant+" Have the resource check a fencing "+
-			"token."),
+		"Signal the loss before the lease can have ended, from a timer that waits for no request. "+checkTheDeadline+
+			" "+refuseLateGrant),
 	ofFlaw("count-reset", ReentryRestarts, OverlapDeletedInnerRelease,
 		"Refuse a re-acquire once the hold has expired, and do not start a new count."),
 	elsewhere(AbandonedData, AnyOf(StuckLeakedRelease, StuckLeakedFailedRelease)),
@@ -95,6 +94,6 @@ var flawRepairs = []flawRepair{
 // threadRace is the repair of a race between the threads of one process, whichever name its symptom has.
 var threadRace = Repair{
 	id: "flaw/thread-race",
-	steps: only("Another thread can reach [reached] while this one is still before [stalled]. Make that order safe: " +
-		"move the line ahead of what starts or wakes the other thread, check again after it, or hold one mutex across both."),
+	steps: only("Make it safe for another thread to reach [reached] while this one is still before [stalled]: move " +
+		"the line ahead of what starts or wakes the other thread, check again after it, or hold one mutex across both."),
 }

@@ -25,6 +25,9 @@ var generalRepairs = []struct {
 			"waiting.",
 	}},
 	{LeaseClass.Unnamed(), &Repair{
+		id: "lease/unknown/*",
+		steps: only("Check that each hold is renewed in time, that each successful renewal moves the holder's deadline, " +
+			"and that a refused one ends the hold."),
 		Why: "No other name fits the run. A safe renewal verifies the owner and sets a full lease, and its refusal ends " +
 			"the hold.",
 	}},
@@ -34,9 +37,8 @@ var generalRepairs = []struct {
 			on(onZooKeeper, "Grant the lock only to the waiter with the lowest sequence number, and let waiters keep their "+
 				"nodes."),
 			on(fair, "Grant the lock only to the first waiter of a queue on the server."),
-			otherwise("The lock promises no order, so a waiter can lose every race. Use a lock with a queue, or fewer " +
-				"contenders."),
-			also(fair|noQueue, "If any order will do, do not declare {Fair}."),
+			otherwise("Use a lock with a queue, or fewer contenders, since a waiter can otherwise lose every race."),
+			also(fair, "If any order will do, do not declare {Fair}."),
 		},
 		Why: "Without a queue, the client that has just released is the quickest to ask again.",
 	}},

@@ -6,7 +6,6 @@ import (
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
 // This file has the conditions of steps that claim more than their defect's name.
@@ -32,29 +31,11 @@ func releaseSucceeded(f Facts) bool {
 	return c != nil && c.Event.Type == history.OK
 }
 
-func releaseOnlyRead(f Facts) bool {
-	c := f.Find(Replied, ledger.Release)
-	return c != nil && c.Request.Answered(c.To) &&
-		!slices.ContainsFunc(f.Requests(c.Request.Op), func(e *ledger.Entry) bool { return !e.OnlyReads() })
-}
-
 // releasedAfterFault is true if a fault can have caused an early release. A request that fails before it is sent leaves
 // no record.
 func releasedAfterFault(f Facts) bool {
 	c := f.Find(LetGo)
 	return c != nil && f.FaultBy(c.Request.Sent)
-}
-
-func panicsWithoutFault(f Facts) bool {
-	c := f.Find(Aborted)
-	return c != nil && c.Event.Command == lockcode.Panic && !f.FaultBy(c.Event.Time)
-}
-
-// neverAsked is true if a handle has failed from its first call on, and none of its calls has sent a request.
-func neverAsked(f Facts) bool {
-	c := f.Find(FailedAgain)
-	return c != nil && !anyRequest(f, func(e *ledger.Entry) bool { return e.Process == c.Event.Process }) &&
-		f.FailedConnections(c.Event.Node, f.Invocation(f.Op(f.Find(Returned).Event)).Time, c.Event.Time) == nil
 }
 
 // parentExists is true if a call failed after it had tried to create a directory that existed.
@@ -83,12 +64,6 @@ func permitLostToFault(f Facts) bool {
 	}
 	return f.ConductIn(ledger.Observation{Machine: end.Node, From: f.Invocation(op).Time, To: end.Time}).Activity ==
 		ledger.Disconnected
-}
-
-// skippedAcquire is true if work began without a request, and no fault can have made one fail.
-func skippedAcquire(f Facts) bool {
-	c := f.Find(SentNothing)
-	return c != nil && !f.FaultBy(c.To)
 }
 
 // polls is true of a lock whose waiters never subscribe, watch or block.

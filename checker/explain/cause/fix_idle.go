@@ -45,7 +45,7 @@ func lastEventOf(f Facts, loop *history.Event, until time.Duration) traits {
 		since = round[0].Sent
 	}
 	for _, e := range round {
-		if !e.Answered(until) || e.Error != "" && e.Error != "NodeExists" {
+		if !e.Answered(until) || e.Rejected() {
 			return requestFailed | waitEnded.when(e.Failed(until) || e.Closed != 0 || loop.F == history.Return)
 		}
 	}

@@ -12,8 +12,7 @@ import (
 )
 
 func ofRun(f Facts) traits {
-	queues := anyVersion(f, func(v *ledger.Version) bool { return v.IsNode() || v.Key != f.Slots[0].Key })
-	return failedOver.when(len(f.Log.Failovers) > 0) | noRenewer.when(!f.Log.Spawned) | noQueue.when(!queues) |
+	return failedOver.when(len(f.Log.Failovers) > 0) |
 		sentWait.when(anyRequest(f, func(e *ledger.Entry) bool { return ledger.Verb(e.Args) == "WAIT" }))
 }
 
@@ -80,7 +79,7 @@ func ofWrite(f Facts, c *Clause) traits {
 func ofReply(c *Clause) traits {
 	e := c.Request
 	switch {
-	case !e.Answered(c.To) || e.Error != "" && e.Error != "NodeExists":
+	case !e.Answered(c.To) || e.Rejected():
 		return requestFailed | errorReply.when(e.Answered(c.To) && e.Faults == nil)
 	case e.Versions == nil:
 		return wasRefused
@@ -108,15 +107,11 @@ func followsTimeout(f Facts, c *Clause) bool {
 
 func ofLease(f Facts, c *Clause) traits {
 	lease, ttl, key := f.History.Header.Lease, c.Value.Value.TTL, c.Value.Key
-	unit := isInOtherUnit(ttl, lease)
-	varies := anyVersion(f, func(v *ledger.Version) bool {
-		return v.Key == key && v.Exists() && v.TTLSet == v && v.By.IsRequest() && (v.Value.TTL-ttl).Abs() > ttl/10
-	})
 	late := f.Has(LeftAlone) && anyRequest(f, func(e *ledger.Entry) bool {
 		return e.Op == c.Request.Op && e.Op != ledger.None && e.Sent >= c.Request.Time+ttl && e.Addresses(key) &&
 			!slices.Equal(e.Stack, c.Request.Stack) && !e.OnlyReads() // another attempt to acquire is no renewal
 	})
-	return shortTTL.when(ttl > 0 && ttl < lease-lease/10) | wrongUnit.when(unit) | steadyTTL.when(!unit && !varies) |
+	return shortTTL.when(ttl > 0 && ttl < lease-lease/10) | wrongUnit.when(isInOtherUnit(ttl, lease)) |
 		relativeTTL.when(!c.Request.AbsoluteExpiry()) | renewsTooLate.when(late) | longTTL.when(ttl > 2*lease)
 }
 

@@ -36,10 +36,10 @@ func TestFixFollowsTheFateOfTheRequest(t *testing.T) {
 		facts         Facts
 		says, refused string
 	}{
-		{"errors/needless/acquire", afterTimeout(1, 0), "used again", "rival"},
+		{"errors/needless/acquire", afterTimeout(1, 0), "no late reply", "rival"},
 		{"errors/needless/acquire", afterTimeout(2, 0), "fails or gets no reply", "rival"},
-		{"stuck/asleep/no-reply", afterTimeout(2, 0), "timeout", "gives the request up"},
-		{"stuck/asleep/no-reply", afterTimeout(2, 3), "gives the request up", "timeout"},
+		{"stuck/asleep/no-reply", afterTimeout(2, 0), "timeout", "gives a request up"},
+		{"stuck/asleep/no-reply", afterTimeout(2, 3), "gives a request up", "timeout"},
 		{"overlap/unrenewed/gave-up", afterTimeout(2, 3), "Keep renewing", "timeout"},
 	} {
 		fix := Observed(test.facts).Fix(test.name)

@@ -14,19 +14,12 @@ import (
 
 // These premises are about what the code does anywhere in the run, and not only in the clauses of its violation.
 var (
-	hasRenewer    = &sign{"renewer", "the code was seen to renew", renewsInRun}
-	renewerGone   = &sign{holds: func(f Facts) bool { return renewsInRun(f) && !renewedInline(f) }}
-	renewsInline  = &sign{"inline", "the call renewed between pieces of work, and none of that failed", renewedInline}
-	unhindered    = &sign{"unhindered", "the key expired without a fault or a renewal", expiredUnhindered}
-	plainKey      = &sign{"plain-key", "a SET created the key without a TTL", setWithoutTTL}
-	noRenewalSeen = &sign{"no-renewal-seen", "no renewal was seen in the run", func(f Facts) bool {
-		return !renewsInRun(f) && !f.Has(Starved)
-	}}
-	renewsOften        = &sign{"renews-often", "other renewals came within half a lease", renewedOften}
+	hasRenewer         = &sign{"renewer", "the code was seen to renew", renewsInRun}
+	renewsInline       = &sign{"inline", "the call renewed between pieces of work, and none of that failed", renewedInline}
+	plainKey           = &sign{"plain-key", "a SET created the key without a TTL", setWithoutTTL}
 	promptRenewal      = &sign{"prompt-renewal", "faults kept a timely renewal from the server", renewedPromptly}
 	longWork           = &sign{"long-work", "the work was longer than the TTL", workOutlastedTTL}
 	earlierFailure     = &sign{"earlier-failure", "an earlier renewal of the process had failed", renewalFailedBefore}
-	noFailedRenewal    = earlierFailure.not()
 	membership         = &sign{"membership", "a machine read the key of the other", readKeyOfOther}
 	separateKeys       = membership.not()
 	refusedWrite       = &sign{"refused-write", "the refused request could have written", refusalCouldWrite}
@@ -35,7 +28,6 @@ var (
 	abortedTransaction = &sign{"aborted", "a transaction was aborted", metAbortedTransaction}
 	ownKeyInTheWay     = cites(RefusedByOwnKey, "the acquire was refused by the key that it had written")
 	goesOn             = cites(WentOn, "the call went on by itself after the run")
-	neverGoesOn        = goesOn.not()
 )
 
 // not is for headlines, whose premises need no words.
@@ -67,17 +59,6 @@ func (d *Data) wasWorking(e *ledger.Entry) bool {
 		return x.Process == e.Process && x.Index <= e.SentAfter && (isWork(x) || endsWork(x))
 	})
 	return last != nil && isWork(last)
-}
-
-func expiredUnhindered(f Facts) bool {
-	c := f.Find(LeftAlone)
-	return c != nil && !f.Has(Replied) && !f.FaultBy(c.To)
-}
-
-func renewedOften(f Facts) bool {
-	return !f.Has(NextRenewal) && anyVersion(f, func(v *ledger.Version) bool {
-		return f.isRenewal(v) && v.By.Sent-v.Previous.TTLSet.By.Sent <= v.Previous.TTLSet.Value.TTL/2
-	})
 }
 
 // renewedPromptly is true if a pause took half the lease, or if the holder's timer was on time by what it knew.

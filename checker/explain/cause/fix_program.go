@@ -19,7 +19,7 @@ type Program struct {
 	facts *Facts
 }
 
-// traits is a set of things that are true of a program. observe.go finds those that a run shows.
+// traits is a set of things that are true of a program. fix_observe.go finds those that a run shows.
 type traits uint64
 
 const (
@@ -96,9 +96,6 @@ const (
 	knewItHadNoLock
 	neverReleases
 	delaysRetry
-	steadyTTL
-	noRenewer
-	noQueue
 	exitsWithError
 )
 

@@ -2,43 +2,45 @@ package cause
 
 // Several repairs share these steps.
 const (
-	matchTheToken = "The request's token is not the stored value, and the [key] stays as it was. Send exactly what the " +
-		"acquire of this very call has stored, in that encoding and from a place that no other call writes."
-	correctTheRelease = "The release is sent and leaves the [key]. Correct how it compares the owner, or repeat it " +
-		"after an error."
+	matchTheToken = "Send exactly the token that the acquire of this very call has stored, in that encoding and from " +
+		"a place that no other call writes."
+	correctTheRelease  = "Check how the release compares the owner, and repeat it after an error."
 	releaseOnEveryPath = "Release after the work on every path, with the object that has acquired, and check the " +
 		"release's error."
 	undoTheAcquire = "Undo all that the call has acquired, on every path, and check the result of each request that " +
 		"does so."
 	undoOnEveryServer = "Undo what the call has acquired on every server, and on every path. Check the result of each " +
 		"request that does so."
+	checkAfterRead = "If the release reads the [key] first, look for an error, an early return or a wrong comparison " +
+		"after that read."
 	repeatTransaction = "Repeat a transaction of the release if it is aborted."
-	heedOwnKey        = "The acquire has the lock after its first request, and a later one is refused by that key. " +
-		"Stop at the first success, or treat a key with your own token as acquired."
-	sendTheLease   = "Send the declared lease as the TTL. Check its unit, its rounding and a library's default."
-	inRenewalsToo  = "A renewal must set that TTL too, and not add to it."
-	stopTheRenewer = "The lock is still renewed after the call has returned. Stop the renewer on every path, in a " +
-		"[finally], and then release."
-	keepRenewing    = "Keep renewing after a renewal has failed: catch its error, and try again while the lease lasts."
-	resetTheFlags   = "Find what stops the call in its process, such as a flag or a mutex, and reset it in a [finally]."
-	retryAfterRival = "Refuse only while another client holds the lock, and try again when a rival's request gets in " +
+	heedOwnKey        = "Stop at the first success, or treat a key with your own token as acquired."
+	sendTheLease      = "Send the declared lease as the TTL. Check its unit, its rounding and a library's default."
+	inRenewalsToo     = "Let a renewal set that TTL too, and not add to it."
+	stopTheRenewer    = "Stop the renewer on every path, in a [finally], and then release."
+	keepRenewing      = "Keep renewing after a renewal has failed: catch its error, and try again while the lease lasts."
+	resetTheFlags     = "Find what stops the call in its process, such as a flag or a mutex, and reset it in a [finally]."
+	retryAfterRival   = "Refuse only while another client holds the lock, and try again when a rival's request gets in " +
 		"between."
 	returnTheError = "Return the error of a request that has failed or timed out, and not success."
 	keepAcquiring  = "Keep trying to acquire after a request has failed."
 	// A timeout that leaves the connection open is not on record, so this cannot claim that there is none.
 	limitTheWait      = "If nothing ends the wait for a lost reply well within the lease, set a timeout that does."
-	dropTheConnection = "The connection is used again after a call has failed without its reply. Close it at a timeout " +
-		"or an error, and open a new one."
+	dropTheConnection = "Close a connection at a timeout or an error, and open a new one, so that no late reply is " +
+		"read for the next request."
 	stopWithoutRenewal = "When a renewal is refused, or none has succeeded for a lease, [stop]."
 	stopWithTheSession = "At a disconnect, and before the session can have expired, [stop]."
 )
 
-const lostWithoutReply = "It is also lost once no renewal has succeeded for nearly a lease, which needs a timer of " +
-	"its own."
+const lostWithoutReply = "Do the same once no renewal has succeeded for nearly a lease, from a timer of its own."
 
 const (
 	oneLeaseLater = "one lease after the last successful acquire or renewal was sent, less a margin for drift, such " +
 		"as 1 % of the lease."
+	// These mistakes all end a hold too late, and a run cannot tell them apart.
+	checkTheDeadline = "Check how the end of the hold is computed: count from when the last successful request was " +
+		"sent, and not from its reply; leave a margin for drift, such as 1 % of the lease; and use the monotonic " +
+		"clock, and not the wall clock."
 	orFence = "Or have the store check a fencing token, and declare {Fenced} with an invariant."
 
 	orKeepContext = "Or, if the lock is meant to end with its context, give it this one in the test: " +
@@ -57,10 +59,9 @@ func unlessReleased(missing ...step) []step {
 	return append([]step{
 		on(stillRenewed, stopTheRenewer).fixes(StillRenewed),
 		on(otherToken, matchTheToken).fixes(WrongToken),
-		on(sentInVain|noRelease, "No release is sent: after the work, the call only reads the [key]. Look for an "+
-			"error, an early return or a wrong comparison between that read and the release.").fixes(FailedRelease),
+		on(sentInVain|noRelease, checkAfterRead).fixes(FailedRelease),
 		on(sentInVain, correctTheRelease).fixes(FailedRelease),
-		on(releasedLate, "The release comes too late. Send it as soon as the work has ended.").fixes(FailedRelease),
+		on(releasedLate, "Send the release as soon as the work has ended.").fixes(FailedRelease),
 		on(partlyReleased|severalServers, undoOnEveryServer).fixes(FailedRelease),
 		on(partlyReleased, undoTheAcquire).fixes(FailedRelease),
 	}, missing...)

@@ -31,10 +31,29 @@ func allNames() []string {
 	return append(names, "stuck/unknown/"+findings.KindUnrecovered)
 }
 
+// hasUsualFix reports whether some program gets a fix without the facts of a run.
+func hasUsualFix(name string) bool {
+	return slices.ContainsFunc([]*subject.Subject{subject.Lock, subject.Job, subject.Loop}, func(s *subject.Subject) bool {
+		return Declared("", s, false).Fix(name)+Declared("", s, true).Fix(name) != ""
+	})
+}
+
+// A sentence that begins with its subject would say what the code does, and picklock has not seen the code.
+func TestFixesOnlyAdvise(t *testing.T) {
+	statement := regexp.MustCompile(`(^|\. )(The|This|That|These|It|Its|A|An|Another|Any|No|Nothing|Other|Two|Each) `)
+	for _, r := range allRepairs() {
+		for _, s := range r.steps {
+			if statement.MatchString(s.text) {
+				t.Errorf("%s has a sentence that is no advice: %q", r.id, s.text)
+			}
+		}
+	}
+}
+
 func TestEveryNameHasAFix(t *testing.T) {
 	for _, name := range allNames() {
 		r := RepairOf(name)
-		if r == nil || r.Why == "" || HasCause(name) && UsualFix(name, false)+UsualFix(name, true) == "" {
+		if r == nil || r.Why == "" || HasCause(name) && !hasUsualFix(name) {
 			t.Errorf("%s has no repair: give it a Kind, and list that in names.go", name)
 		}
 	}

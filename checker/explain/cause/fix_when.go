@@ -68,9 +68,6 @@ var traitWords = []struct {
 	{knewItHadNoLock, "skips-release", "the call returned no error and tried no release"},
 	{neverReleases, "never-releases", "no call tries to release"},
 	{delaysRetry, "delays-retry", "the call set a new TTL after its work"},
-	{steadyTTL, "steady-ttl", "the TTL is always about the same"},
-	{noRenewer, "no-renewer", "no acquire was seen to start a goroutine"},
-	{noQueue, "no-queue", "the lock has only one key"},
 	{exitsWithError, "exits", "the loop ended with an error"},
 }
 
@@ -93,6 +90,7 @@ var (
 	wonInVain      = cites(AskedAgain, "the acquire went on waiting after its own takeover")
 	missedLoss     = cites(Missed, "the hold went on after a renewal had found its key gone")
 	unbalanced     = cites(Unbalanced, "a permit was not returned")
+	leftAlone      = cites(LeftAlone, "the client sent no further request before the key expired")
 	lateStart      = cites(HeldUp, "a request held up work that would have fitted into the lease")
 	oldVote        = &sign{"old-vote", "a server's vote was too old for the work when that began", beganOnOldVote}
 	lateTimeout    = &sign{"late-timeout", "the client gave up a lost request, but late", hungUntilTimeout}
@@ -105,14 +103,10 @@ var (
 	byReentry      = &sign{"reentry", "a re-acquire sent the request", writtenBy(ledger.Reentry)}
 	inBackground   = &sign{"background", "no call waited for the request", writtenBy(ledger.Background)}
 	releasedInVain = &sign{"release-succeeded", "the release returned success", releaseSucceeded}
-	onlyRead       = &sign{"only-read", "the release only read", releaseOnlyRead}
 	afterFault     = &sign{"after-fault", "a fault came before the release", releasedAfterFault}
-	faultlessPanic = &sign{"no-fault", "no fault came before the error", panicsWithoutFault}
-	neverSent      = &sign{"never-sent", "no call of the handle has sent a request", neverAsked}
 	existingParent = &sign{"parent-exists", "the create of a parent node got NodeExists", parentExists}
 	inTransaction  = &sign{"transaction", "one transaction read and wrote the key", countsInTransaction}
 	lostPermit     = &sign{"lost-permit", "a crash or a failed request has lost a permit", permitLostToFault}
-	noAcquire      = &sign{"no-fault", "the call sent no request, and no fault came before", skippedAcquire}
 	polling        = &sign{"polls", "no waiter subscribes or blocks", polls}
 	slowPolling    = &sign{"polls-slowly", "the waiter polls, and did try again later", pollsSlowly}
 	failedRenewal  = &sign{"failed-renewal", "a renewal had failed or got no reply", renewalFailed}

@@ -15,7 +15,7 @@ const noNode = "NoNode"
 // library fails without sending it is not recorded, but the end of its connection is. last may be nil.
 func (r *run) failureOf(op int, last *ledger.Entry) []Clause {
 	returned := r.Result(op)
-	if last != nil && (!last.Answered(returned.Time) || last.Error != "" && last.Error != nodeExists) {
+	if last != nil && (!last.Answered(returned.Time) || last.Rejected()) {
 		return []Clause{r.replied(last, returned.Time)}
 	}
 	var heard time.Duration

@@ -86,12 +86,29 @@ func (a *analysis) callOf(e *history.Event) *history.Event { return a.Event(e.Ca
 // are recorded as that call's. Other events stay as they are.
 func (a *analysis) onBehalf(e *history.Event) *history.Event {
 	origin := a.Event(a.Log.Origins[e.CallID])
+	if asked := a.askedBefore(e); asked != nil && asked.Op != none && a.Index.CallOf(a.Invocation(asked.Op)).Work == none {
+		origin = a.Invocation(asked.Op)
+	}
 	if origin == nil {
 		return e
 	}
 	moved := *e
 	moved.Process, moved.CallID = origin.Process, origin.CallID
 	return &moved
+}
+
+// askedBefore is the last request for the lock that a thread sent before its work, if no call has started that thread.
+// Such requests are recorded for whichever call was open, so the thread is known by the function in which it began.
+func (a *analysis) askedBefore(work *history.Event) *ledger.Entry {
+	stack := a.Log.Entered[work.Index]
+	if origin, inBackground := a.Log.Origins[work.CallID]; !inBackground || origin != 0 || len(stack) == 0 {
+		return nil
+	}
+	root := stack[len(stack)-1]
+	isRoot := func(f evidence.Frame) bool { return f.File == root.File && f.Function == root.Function }
+	return ledger.Last(a.forLock(ledger.Filter(a.Entries, func(e *ledger.Entry) bool {
+		return e.IsRequest() && e.Client == work.Node && e.SentAfter < work.CallID && slices.ContainsFunc(e.Stack, isRoot)
+	})))
 }
 
 // ownKeys lists the lock keys that a process had written before an event, each as it left it last. Those are left out

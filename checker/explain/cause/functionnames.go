@@ -33,8 +33,8 @@ const (
 	Broken    Fact = "broken" // the invariant did not hold at Event
 )
 
-func refusal(h *history.Header, c *Clause) bool {
-	return answered(h, c) || c.Request.Answered(c.To) && c.Request.Error == nodeExists
+func refusal(_ *history.Header, c *Clause) bool {
+	return c.Request.Answered(c.To) && !c.Request.Rejected()
 }
 
 // afterLoss is true of a reply that cites the end of its machine's key.

@@ -209,6 +209,8 @@ func (a *analysis) unlocked(work *history.Event) []Clause {
 	}
 	heard := cmp.Or(a.decisive(ledger.Filter(sent, a.namesLock), work), a.failureOf(call, work, sent))
 	switch {
+	case heard == nil && a.askedBefore(work) != nil:
+		return nil // the thread has asked, but during another call
 	case heard == nil && len(a.sentBetween(call.Process, call.Time-1, work.Time)) == 0:
 		return []Clause{{Fact: SentNothing, Event: work, From: call.Time, To: work.Time}, began}
 	case heard == nil:
@@ -252,7 +254,7 @@ func (a *analysis) failureOf(call, work *history.Event, sent []*ledger.Entry) *l
 
 // met finds the key of another machine that a request ran into, if its reply arrived.
 func (a *analysis) met(e *ledger.Entry) []Clause {
-	if e.Kind != evidence.Executed || e.Arrived == 0 || e.Error != "" && e.Error != nodeExists {
+	if e.Kind != evidence.Executed || e.Arrived == 0 || e.Rejected() {
 		return nil
 	}
 	for _, v := range a.locksAt(e.Time) {
@@ -262,9 +264,6 @@ func (a *analysis) met(e *ledger.Entry) []Clause {
 	}
 	return nil
 }
-
-// nodeExists is the one error that is a refusal.
-const nodeExists = "NodeExists"
 
 // decisive picks the request on which a call went on to work: the last that failed and was not repeated with success,
 // or else the last that changed nothing.
@@ -276,7 +275,7 @@ func (a *analysis) decisive(sent []*ledger.Entry, work *history.Event) (last *le
 			verb += " " + e.Server
 		}
 		switch {
-		case e.Answered(work.Time) && (e.Error == "" || e.Error == nodeExists):
+		case e.Answered(work.Time) && !e.Rejected():
 			if answered[verb] = true; last == nil && len(e.Versions) == 0 {
 				last = e
 			}

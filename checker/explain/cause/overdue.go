@@ -7,7 +7,6 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/explain/evidence"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
-	"github.com/picklock-dev/picklock/checker/facts/impact"
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
@@ -30,11 +29,8 @@ func (a *analysis) overdue() []Clause {
 	went := a.entered(Overdue, began)
 	went.From, went.To = limit.Received, a.endOfHold(began)
 	var clauses []Clause
-	if fault := a.obstruction(began.Node, limit.Lost); fault != nil {
-		clauses = append(clauses, Clause{Fact: Fault, Event: fault})
-	}
 	if a.header.Job != nil && went.To-began.Time <= a.header.Lease {
-		clauses = append(clauses, a.heldUp(began, limit.Received, went.To-limit.Due)...)
+		clauses = a.heldUp(began, limit.Received, went.To-limit.Due)
 	}
 	if i >= 0 {
 		clauses = append(clauses, a.expiryOf(a.grants[i])...)
@@ -80,16 +76,6 @@ func (a *analysis) endOfHold(began *history.Event) (end time.Duration) {
 		}
 	}
 	return end
-}
-
-// obstruction is the latest fault up to an instant that can have kept a machine from its server; nil if none can.
-func (a *analysis) obstruction(machine string, until time.Duration) *history.Event {
-	for _, i := range slices.Backward(impact.In(a.History).Reaching(machine).Until(until)) {
-		if i.Effect == impact.Obstructs {
-			return &a.History.Events[i.Position]
-		}
-	}
-	return nil
 }
 
 // expiryOf cites the first of a holder's keys or nodes that had expired at the violation.

@@ -3,35 +3,47 @@ package cause
 import (
 	"slices"
 
-	"github.com/picklock-dev/picklock/checker/explain/ledger"
-	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/mechanism"
 )
 
-// patterns has the facts that confirm a bug pattern. For a user-supplied lock, package mechanism infers patterns from
-// the writes in the history alone.
-var patterns = map[string][]condition{
-	"L1":  {{has(Deleted, by(ledger.Release))}},
-	"L2":  {{has(Deleted, by(ledger.CleanUp))}},
-	"L3":  {{has(Changed, by(ledger.Renewal))}, {has(Deleted, by(ledger.Renewal))}},
-	"L4":  {{has(Deleted, by(ledger.InnerRelease))}},
-	"L5":  {{has(Expired), has(Held)}, {has(Expired), has(Missed)}},
-	"L6":  {{has(Changed, by(ledger.Acquire, ledger.Reentry))}, {has(Deleted, by(ledger.Acquire))}},
-	"L7":  {{has(Stayed)}},
-	"L8":  {{has(Gone), has(Silent)}},
-	"L9":  {{has(WroteNothing)}},
-	"R1":  {{has(LostRace), lacks(NeedsClock)}},
-	"R3":  {{has(LostRace), lacks(NeedsClock)}},
-	"R10": {{has(SameToken)}},
-	"R12": {{has(NeedsClock), has(Expired)}},
-	"R14": {{has(Wrote), has(Fault, ofKind(history.FaultFailOver))}},
-	"R19": {{has(Stayed), has(Changed)}},
-	"R35": {{has(Wrote), has(Fault, ofKind(history.FaultFailOver))}},
-	"R37": {{has(NeedsClock), has(Stayed)}},
+// defectsOf has the defects under which a user-supplied lock shows each bug pattern.
+var defectsOf = map[mechanism.Mechanism]Set{
+	mechanism.LateRelease:   AnyOf(OverlapDeletedRelease, OverlapIdentity),
+	mechanism.LateCleanUp:   AnyOf(OverlapDeletedCleanUp, OverlapIdentityReused),
+	mechanism.LateRenewal:   AnyOf(OverlapOverwrittenRenewal, OverlapDeletedRenewal),
+	mechanism.InnerRelease:  OverlapDeletedInnerRelease,
+	mechanism.OutlivedLease: AnyOf(OverlapExpired, OverlapUnrenewed),
+	mechanism.TakenWhileHeld: AnyOf(
+		OverlapOverwrittenAcquire, OverlapOverwrittenGetSet, OverlapOverwrittenReentry, OverlapDeletedAcquire),
+	mechanism.LeftLocked:     StuckLeaked,
+	mechanism.NotWoken:       AnyOf(StuckAsleepNotified, StuckAsleepMissedRelease, StuckAsleepNoRetry),
+	mechanism.NeverTaken:     OverlapUncheckedNoWrite,
+	mechanism.LoserEnters:    OverlapOverwrittenGetSet,
+	mechanism.LateGetSet:     OverlapOverwrittenGetSet,
+	mechanism.SharedIdentity: OverlapIdentityShared,
+	mechanism.ClockForward:   OverlapExpiredClock,
+	mechanism.ReplicaBehind:  OverlapLostFailover,
+	mechanism.TwoPrimaries:   OverlapLostFailover,
+	mechanism.LoserBlocks:    StuckLeakedClobbered,
+	mechanism.ExpiryAhead:    StuckLeakedClock,
 }
 
-// Shows reports whether the facts of the cause confirm the bug pattern with a code. A rival's rightful acquire confirms
-// none.
-func (c Cause) Shows(code string) bool {
-	return !c.sparesRival &&
-		slices.ContainsFunc(patterns[code], func(x condition) bool { return x.holds(nil, c.Clauses) })
+// DefectsOf lists the names under which a user-supplied lock can show a bug pattern.
+func DefectsOf(m mechanism.Mechanism) []string {
+	defects := defectsOf[m]
+	return slices.DeleteFunc(Names(), func(name string) bool { return defects == nil || !defects.Includes(name) })
 }
+
+// Shows reports whether a bug pattern is one of the cause's defect.
+func (c Cause) Shows(m mechanism.Mechanism) bool {
+	return c.Kind != nil && slices.Contains(DefectsOf(m), c.Kind.Name)
+}
+
+// patternRepairs has the repair of each bug pattern of the built-in locks, by its name.
+var patternRepairs = func() map[string]*Repair {
+	all := map[string]*Repair{}
+	for _, m := range mechanism.All() {
+		all[m.Name] = &Repair{pattern + "/" + m.Name, only(m.Fix), "In " + m.Ref + ", " + m.About + "."}
+	}
+	return all
+}()

@@ -53,8 +53,8 @@ type Log struct {
 	// WentOn has the calls of a job that were open at the end of the workload, and then began to work. It says
 	// by when, for the index of each call's first event.
 	WentOn map[int64]time.Duration `json:",omitempty"`
-	// Origins has, for work in the background, the call that did none itself and left it behind. Both are given by the
-	// index of their first event.
+	// Origins has, for work in the background, the call that did none itself and left it behind, or 0 if no call
+	// has started that work. Both are given by the index of their first event.
 	Origins map[int64]int64 `json:",omitempty"`
 	// DeadWrites has, for each machine, when it last wrote to a broken connection on which a write had failed before.
 	DeadWrites map[string]time.Duration `json:",omitempty"`

@@ -52,10 +52,16 @@ func (e *Entry) OnlyReads() bool {
 // Answered reports whether the reply had reached the client by an instant.
 func (e *Entry) Answered(by time.Duration) bool { return e.Arrived != 0 && e.Arrived <= by }
 
+// Rejected reports whether the server's reply is an error. ZooKeeper also has error codes for two normal answers: that
+// the node to create exists, and that the node to look for does not.
+func (e *Entry) Rejected() bool {
+	return e.Error != "" && e.Error != "NodeExists" && (e.Error != "NoNode" || Verb(e.Args) != "EXISTS")
+}
+
 // Failed reports whether the client had got an error for the request by an instant: as the reply, or from its
 // connection.
 func (e *Entry) Failed(by time.Duration) bool {
-	return e.Error != "" && e.Answered(by) || e.Arrived == 0 && e.Reset != 0 && e.Reset <= by
+	return e.Rejected() && e.Answered(by) || e.Arrived == 0 && e.Reset != 0 && e.Reset <= by
 }
 
 // Uncached reports whether Redis did not know the script that the request named. Clients then send it in full.

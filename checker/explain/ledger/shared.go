@@ -83,7 +83,7 @@ func (l *Ledger) EndedInFailure(g *Grant) bool {
 	case last == nil:
 		return g.Last == nil && l.handshakes(call.Node, call.Time, end) != nil
 	}
-	return !l.Incidental(last) && (last.Error != "" || !last.Answered(end))
+	return !l.Incidental(last) && (last.Rejected() || !last.Answered(end))
 }
 
 // tookNothing reports whether an acquire changed no data. One of a semaphore may also have withdrawn its attempt.

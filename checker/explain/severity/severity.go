@@ -50,6 +50,9 @@ func (p Precondition) Compare(other Precondition) int {
 	return slices.Index(preconditions, p) - slices.Index(preconditions, other)
 }
 
+// IsFault is false if the run had only its workload, in which calls can fail or be cancelled.
+func (p Precondition) IsFault() bool { return p == Preemption || p.Compare(OneFault) >= 0 }
+
 // Level combines an effect and a precondition. It is "" if they were not recorded.
 type Level string
 

@@ -28,26 +28,35 @@ var ownWords = subject.Table[map[Effect]string]{
 	},
 }
 
-// Describe words a severity, as in "blocks the job for 30 s; needs a failed call". It is "" for an unknown one.
+// Describe words a severity, as in "blocks the job for 30 s; seen with a failed call". It is "" for an unknown one.
 func (s Severity) Describe(of *subject.Subject) string {
-	own := ownWords.For(of)
-	text := cmp.Or(own[s.Effect], commonWords[s.Effect])
-	switch s.Effect {
-	case Blocked:
-		text += " indefinitely"
-	case Delayed:
-		text = own[Blocked] + " for " + roughly(s.Delay)
-	}
-	if text == "" || s.Needs == "" {
+	text := s.DescribeEffect(of)
+	switch {
+	case text == "" || s.Needs == "":
 		return text
+	case s.Fault == "":
+		return text + "; seen without any fault"
 	}
-	if text += "; needs " + cmp.Or(s.Fault, "no fault"); s.Length > 0 {
+	text += "; seen with " + s.Fault
+	if s.Length > 0 {
 		text += " of " + roughly(s.Length)
 	}
 	if s.Among {
 		text += ", among other faults"
 	}
 	return text
+}
+
+// DescribeEffect is Describe without the faults.
+func (s Severity) DescribeEffect(of *subject.Subject) string {
+	own := ownWords.For(of)
+	switch s.Effect {
+	case Blocked:
+		return own[Blocked] + " indefinitely"
+	case Delayed:
+		return own[Blocked] + " for " + roughly(s.Delay)
+	}
+	return cmp.Or(own[s.Effect], commonWords[s.Effect])
 }
 
 func roughly(d time.Duration) string {

@@ -89,15 +89,19 @@ var contradictions = []contradiction{
 	never(`the script`, func(c claim) bool { return !c.isScript() }, cause.Deleted, cause.Changed),
 	never(`give it a TTL`, func(c claim) bool { return c.made.Before.Deadline != 0 }, cause.Deleted),
 	never(`not in two requests`, claim.readReplacedValue, cause.Read),
-	never(`has read the (other hold's|holder's) value`, func(c claim) bool { return !c.readReplacedValue() }, cause.Read),
+	never(`compares the value that it reads|the holder's value for expired`,
+		func(c claim) bool { return !c.readReplacedValue() }, cause.Read),
 	never(`once the subscription is set`, claim.nobodyListens, cause.Silent),
+	never(`Keep trying in a loop, with pauses|Shorten the waiter's pause`,
+		func(c claim) bool { return !c.nobodyListens() }, cause.Silent),
+	never(`meant to run without the lock`, claim.releasedAfterWork, cause.Unlocked),
 	never(`^Reset the handle's state`, claim.lostConnection, cause.Silent),
 	never(`Renew with one script`, func(c claim) bool { return c.Role == ledger.Reentry }, cause.Changed),
 	never(`Store a random token`, claim.valuesDiffer, cause.Deleted),
 	never(`Set the TTL in the request`, claim.createdWithTTL, cause.Stayed),
 	never(`Make the node ephemeral`, func(c claim) bool { return c.made.After.Ephemeral }, cause.Stayed),
 	never(`Release after the work|Release in a|meant to stay`, claim.triedToRelease, cause.Stayed),
-	never(`The release is sent`, func(c claim) bool { return !c.triedToRelease() }, cause.Stayed),
+	never(`Check how the release compares the owner`, func(c claim) bool { return !c.triedToRelease() }, cause.Stayed),
 	never(`Check the result of (the|each) acquire`, claim.granted, cause.Replied),
 	never(`Keep trying in a loop|look for its error`, func(claim) bool { return true }, cause.Hung, cause.Disconnected,
 		cause.WroteInVain, cause.Starved),
@@ -171,5 +175,14 @@ func (c claim) triedToRelease() bool {
 		call, _ := c.call(e)
 		return call != nil && call.F == history.Release && call.CallID == writer.CallID && e.Server == c.request.Server &&
 			slices.Contains(words(e), c.key) && change(e, c.key).After == nil
+	})
+}
+
+// releasedAfterWork reports whether the call of some work then named a lock key.
+func (c claim) releasedAfterWork() bool {
+	return c.any(func(e *evidence.Entry) bool {
+		call, _ := c.call(e)
+		return call != nil && call.F == history.Release && call.CallID == c.Event.CallID &&
+			slices.ContainsFunc(words(e), func(word string) bool { return slices.Contains(c.Header.LockKeys, word) })
 	})
 }

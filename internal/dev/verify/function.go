@@ -128,13 +128,24 @@ func (c claim) accessed(writes bool) bool {
 }
 
 func (c claim) sentMeanwhile(e *evidence.Entry) bool {
-	return c.sentBy(e) && c.From < e.Sent && e.Sent < c.To
+	return c.mayBeOwn(e) && c.From < e.Sent && e.Sent < c.To
+}
+
+// mayBeOwn is sentBy for a fact about what was not sent. The requests of work in the background are recorded for other
+// calls of its machine, so only a call with work of its own is known to be another thread.
+func (c claim) mayBeOwn(e *evidence.Entry) bool {
+	_, inBackground := c.log.Origins[c.Event.CallID]
+	if c.sentBy(e) || !inBackground || !isRequest(e) || e.Client != c.Event.Node {
+		return c.sentBy(e)
+	}
+	call, _ := c.call(e)
+	return c.event(func(x *history.Event) bool { return won(x) && x.CallID == call.CallID }) == nil
 }
 
 // hasKey reports whether, at the clause's event, a key with a TTL or an ephemeral node was as its process had left it.
 func (c claim) hasKey() bool {
 	return c.any(func(e *evidence.Entry) bool {
-		return c.sentBy(e) && e.After < c.Event.Index && slices.ContainsFunc(e.Changes, func(x evidence.Change) bool {
+		return c.mayBeOwn(e) && e.After < c.Event.Index && slices.ContainsFunc(e.Changes, func(x evidence.Change) bool {
 			return x.After != nil && (x.After.Deadline != 0 || x.After.Ephemeral) && strings.HasPrefix(x.Key, c.Member) &&
 				(len(c.Header.LockKeys) == 0 || slices.Contains(c.Header.LockKeys, x.Key)) &&
 				c.valueAt(x.Store, x.Key, c.Event.Time) == x.After

@@ -6,7 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/explain/accepted"
+	"github.com/picklock-dev/picklock/checker/facts/impact"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -104,6 +106,15 @@ func (f Finding) Shrink() *search.Shrink {
 	setup.Plan, setup.FixedPlan, setup.Decisions = f.Outcome.Plan, true, f.Outcome.Decisions
 	setup.Oversleep = f.Outcome.Oversleep
 	return &search.Shrink{Setup: setup, Wanted: f.Choice.Wanted()}
+}
+
+// WithoutFaults runs the seed once more, without its faults. It reports whether that violates the same property.
+func (f Finding) WithoutFaults() (Finding, bool) {
+	plain := Finding{Setup: search.WithoutFaults(f.Shrink().Setup)}
+	err := plain.Repeat(1, func(outcome *runner.Outcome) (runner.Choice, bool) {
+		return outcome.Defect(func(p checker.Property) bool { return p == f.Choice.Property })
+	})
+	return plain, err == nil && len(impact.In(plain.Outcome.Timeline.History)) == 0
 }
 
 // Crash is a seed in which a lock cost its worker process.

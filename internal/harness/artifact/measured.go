@@ -2,15 +2,12 @@ package artifact
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/anomaly"
 	"github.com/picklock-dev/picklock/checker/anomaly/verdict"
 	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
-	"github.com/picklock-dev/picklock/checker/findings"
-	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
@@ -80,7 +77,7 @@ func (m *Measured) complete(s *story.Story) {
 		s.Sections = append(s.Sections, story.Section{Title: "resent command", Lines: []string{
 			visible.Line(fmt.Sprintf("%s got no reply to the %s that it sent at %s, and sent it again at %s.", first.Client,
 				ledger.Verb(first.Args), quantity.Seconds(first.Sent), quantity.Seconds(again.Sent))),
-			"This run needs that. go-redis resends a command by default, and a plain Jedis does not.",
+			"go-redis resends a command by default, and a plain Jedis does not.",
 		}})
 	}
 	if m.outcome.Oversleep.After > 0 {
@@ -100,12 +97,11 @@ func (m *Measured) takeCauseOfOverlap(s *story.Story) {
 	follows := visible.Line(fmt.Sprintf("the write follows from the overlap of %s that began at %s",
 		verdict.Holders(tl, *m.Overlap()), quantity.Seconds(overlap.From)))
 	s.Conclusion, s.Flaw, s.Facts, s.Source = follows, "", nil, origin.Source
-	if origin.Conclusion != "" {
-		s.Conclusion += ", in which " + origin.Conclusion
-	}
-	if origin.Flaw == "" {
+	s.Unexplained = false
+	if origin.Flaw == "" || origin.Unexplained {
 		return
 	}
+	s.Conclusion += ", in which " + origin.Conclusion
 	s.Flaw = follows + ", in which " + origin.Flaw
 	for _, f := range origin.Facts {
 		f.Step = 0 // the overlap's steps are not shown
@@ -113,20 +109,13 @@ func (m *Measured) takeCauseOfOverlap(s *story.Story) {
 	}
 }
 
-// describe gives the files of a run its result, its defect and Porcupine's page.
+// describe gives the files of a run its result and Porcupine's verdicts.
 func (m *Measured) describe(run *reports.Run) {
 	if kind := verdict.KindOf(m.choice.Property); kind != "" {
 		run.Result = m.Phrase(kind)
 	}
-	if m.Overlap() != nil {
-		run.Visualization = m.WritePage
-	}
 	if all := verdict.ByPorcupine(m.Report); all.Overlap() != nil {
 		run.UnexcusedVerdicts = all.Results()
-	}
-	if m.Data != nil {
-		explained := m.outcome.Name(m.Origin)
-		run.Defect, run.Fix = explained.Defect.Name, Fix(m.outcome, explained, explained.Defect.Name)
 	}
 }
 
@@ -141,22 +130,4 @@ func TableResults(outcome *runner.Outcome) (names []string) {
 		names = append(names, verdict.Failed)
 	}
 	return names
-}
-
-// WithVerdicts names both properties in a gate's counterexample of an overlap that violates both. That of a
-// measurement has them already.
-func WithVerdicts(s story.Story, h *history.History) story.Story {
-	if h.Header.Function() != "" || h.Header.HasTableResults() || s.Violation.Kind != findings.KindOverlap {
-		return s
-	}
-	v := verdict.ByPorcupine(new(anomaly.Check(h)))
-	if v.Violation == nil {
-		return s
-	}
-	return withSentences(s, v)
-}
-
-func withSentences(s story.Story, v verdict.Porcupine) story.Story {
-	s.Sections = append(slices.Clip(s.Sections), story.Section{Title: "Porcupine's verdicts", Lines: v.Sentences()})
-	return s
 }

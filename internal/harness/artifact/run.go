@@ -1,12 +1,14 @@
 package artifact
 
 import (
+	"cmp"
 	"runtime/debug"
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/explain/accepted"
 	"github.com/picklock-dev/picklock/checker/explain/cause"
+	"github.com/picklock-dev/picklock/checker/facts/subject"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -35,13 +37,15 @@ func Version() string {
 	return version
 }
 
-// Of is a run with the story of the violation that was chosen. A choice without one says which property held.
+// Of makes all views of the violation that was chosen: its story, its defect, its fix and Porcupine's page.
+// A choice without one says which property held.
 func Of(setup runner.Setup, outcome *runner.Outcome, choice runner.Choice) reports.Run {
 	replay := search.ReplayOf(setup, outcome, choice)
 	replay.Program, replay.Holds = Version(), choice.Violation.Kind == ""
 	run := reports.Run{
-		Timeline: outcome.Timeline, Verdicts: outcome.Verdicts, Judging: outcome.Judging, Findings: outcome.Mechanisms,
+		Timeline: outcome.Timeline, Verdicts: outcome.Verdicts, Findings: outcome.Mechanisms,
 		Trace: outcome.Trace.WriteJSONL, Replay: replay.String(), Hash: outcome.Hash, Evidence: outcome.Evidence,
+		Strategy: replay.Strategy,
 	}
 	if setup.Scenario.Source != "" {
 		run.Scenario = replay.Scenario.Text
@@ -54,35 +58,36 @@ func Of(setup runner.Setup, outcome *runner.Outcome, choice runner.Choice) repor
 	}
 	measured := Measure(outcome, choice)
 	run.Story = new(storyOf(outcome, choice, measured))
+	run.Visualization = porcupinePage(outcome, choice, measured)
 	if measured != nil {
 		measured.describe(&run)
-		return run
+		choice = measured.Origin
 	}
-	run.Defect = defectName(outcome, choice)
-	run.Fix = Fix(outcome, choice, run.Defect)
+	if choice.Defect.Name == "" {
+		choice = outcome.Name(choice)
+	}
+	run.Defect, run.Fix = choice.Defect.Name, Fix(outcome, choice, choice.Defect.Name)
 	return run
 }
 
-// Fix is the advice for a violation with a name. It is "" if the run has no evidence.
+// Text is the counterexample of a run for a terminal with so many columns, with its defect and its fix.
+func Text(run reports.Run, columns int) string {
+	return withVerdicts(*run.Story, run.Timeline.History).Wrapped(columns) + story.Advice(run.Defect, run.Fix, columns)
+}
+
+// Fix is the advice for a violation with a name. If the facts of the run give none, it goes by the declarations.
 func Fix(outcome *runner.Outcome, choice runner.Choice, name string) string {
 	if outcome.Evidence == nil {
 		return ""
 	}
-	data := cause.Join(outcome.Timeline, outcome.Timeline.Header.Lock, outcome.Evidence)
-	v := cause.Violated{Property: choice.Property, Violation: choice.Violation}
-	return cause.Observed(data.Facts(v, data.Explain(v.Violation))).Fix(name)
-}
-
-// defectName is the name of a violation's defect. One that was chosen by its property, as in a replay, gets the run's
-// name for that property if it is the violation that gives the name.
-func defectName(outcome *runner.Outcome, choice runner.Choice) string {
-	if choice.Defect.Name == "" && outcome.Evidence != nil {
-		named, _ := outcome.Defect(func(p checker.Property) bool { return p == choice.Property })
-		if named.Violation.Kind == choice.Violation.Kind && slices.Equal(named.Violation.Events, choice.Violation.Events) {
-			return named.Defect.Name
-		}
+	h := &outcome.Timeline.Header
+	declared := cause.Declared(h.Implementation, subject.Of(h), outcome.Evidence.ZooKeeper).Fix(name)
+	if accepted.IsWarning(name) {
+		return declared
 	}
-	return choice.Defect.Name
+	data := cause.Join(outcome.Timeline, h.Lock, outcome.Evidence)
+	v := cause.Violated{Property: choice.Property, Violation: choice.Violation}
+	return cmp.Or(cause.Observed(data.Facts(v, data.Explain(v.Violation))).Fix(name), declared)
 }
 
 // Shrunk is a run that was shrunk, with a script to read, to change and to run again.

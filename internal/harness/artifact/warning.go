@@ -46,7 +46,10 @@ func (f Finding) warningRun() reports.Run {
 	if f.Warning == scenarios.Leftover {
 		story.Source = cmp.Or(f.leftBy(story.Steps), story.Source)
 	}
-	run.Story, run.Defect = &story, string(f.Warning)
+	if story.Unexplained && len(story.Facts) == 0 { // the warning itself says what happened
+		story.Flaw, story.Conclusion = "", ""
+	}
+	run.Story, run.Defect, run.Visualization = &story, string(f.Warning), porcupinePage(f.Outcome, f.Choice, nil)
 	run.Fix = Fix(f.Outcome, runner.Choice{}, run.Defect)
 	return run
 }

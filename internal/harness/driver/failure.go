@@ -43,7 +43,6 @@ func (tr *trial) failures(r *gate.Result) []string {
 	if tr.Verbose {
 		notes = append(notes, summary.CountDifferences(r.Defects)...)
 	}
-	notes = append(notes, summary.Excused(r.Rows)...)
 	parts = append(parts, summary.Omitted(r.Defects), tr.warnings(r), strings.Join(append(objections, notes...), "\n"))
 	if !tr.failFast {
 		parts = append(parts, tr.unfinished(r.Result))

@@ -85,7 +85,7 @@ func TestDefectDoesNotHideAWarning(t *testing.T) {
 		t.Fatal(err)
 	}
 	before, _, _ := strings.Cut(string(source), "// the line to cite")
-	leftover := regexp.MustCompile(fmt.Sprintf(`warning leftover: .*\s+at warnings_test.go:%d; needs no fault\s+`+
+	leftover := regexp.MustCompile(fmt.Sprintf(`warning leftover: .*\s+at warnings_test.go:%d; seen without any fault\s+`+
 		`fix: (?s:.*)getData(?s:.*)counterexample: go test .*-picklock.strict=leftover`, strings.Count(before, "\n")+1))
 	for watch, warns := range map[string]bool{"exists": true, "getData": false} {
 		c := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestDefectDoesNotHideAWarning$",

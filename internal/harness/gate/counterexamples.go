@@ -14,6 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/reports"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
@@ -59,6 +60,7 @@ func (g *gate) reproduceAll(
 		if d.HasHistory() {
 			err := panics.Catch(func() {
 				c = g.reproduce(d)
+				c.Faultless = withoutFaults(&c)
 				shrinkWithin(ctx, &c, time.Until(end)/time.Duration(left))
 			})
 			if err != nil {
@@ -84,6 +86,21 @@ func (g *gate) reproduce(d decide.Defect) summary.Counterexample {
 		found.Outcome = nil
 	}
 	return summary.Counterexample{Defect: d, Found: found, Err: err}
+}
+
+// withoutFaults describes what the seed of a counterexample violates if no fault is injected; nil if that passes.
+func withoutFaults(c *summary.Counterexample) *campaign.Defect {
+	if c.Found.Outcome == nil || c.Found.Warning != "" || !c.Described().Severity.Needs.IsFault() {
+		return nil
+	}
+	plain, fails := c.Found.WithoutFaults()
+	if !fails {
+		return nil
+	}
+	d := plain.Choice.Defect
+	return &campaign.Defect{
+		Name: d.Name, About: d.About, Source: d.Site(), Fix: artifact.Fix(plain.Outcome, plain.Choice, d.Name),
+	}
 }
 
 func shrinkWithin(ctx context.Context, c *summary.Counterexample, limit time.Duration) {

@@ -8,7 +8,7 @@ import (
 func TestPreemptionAtEachLine(t *testing.T) {
 	race := func(preempted, meanwhile string) string {
 		return strings.ReplaceAll(`cause: .* was preempted before `+preempted+` .* ran [^;]*`+meanwhile+
-			`.* critical: [^\n]*; needs only a preemption .*fix: Another thread .* still before `+preempted, " ", `\s+`)
+			`.* critical: [^\n]*; seen with only a preemption .*fix: Make it safe .* still before `+preempted, " ", `\s+`)
 	}
 	newModule(t).expect(map[string]string{
 		"WaiterCountedLate":     race("retry_test.go:38", "retry_test.go:34"),

@@ -51,9 +51,8 @@ func Scenarios(rows []*campaign.Row, meets func(*campaign.Row) bool) (names []st
 
 // ofLock says how the properties were checked, and which further ones could be.
 func ofLock(rows []*campaign.Row) []string {
-	sums, seeds := map[checker.Property]tally.Property{}, 0
+	sums := map[checker.Property]tally.Property{}
 	for _, row := range rows {
-		seeds += row.Ran
 		for _, p := range row.Properties {
 			sum := sums[p.Property]
 			sum.Porcupine, sum.Answers, sum.Excused = sum.Porcupine+p.Porcupine, sum.Answers+p.Answers, sum.Excused+p.Excused
@@ -61,8 +60,8 @@ func ofLock(rows []*campaign.Row) []string {
 		}
 	}
 	lines := []string{fmt.Sprintf(
-		"Porcupine checked %d of %d histories for mutual exclusion and linearizability of all calls",
-		min(sums[checker.MutualExclusion].Porcupine, sums[checker.Linearizability].Porcupine), seeds)}
+		"Porcupine checked %d histories for mutual exclusion and linearizability of all calls",
+		min(sums[checker.MutualExclusion].Porcupine, sums[checker.Linearizability].Porcupine))}
 	if sum := sums[checker.Linearizability]; sum.Excused > 0 {
 		lines = append(lines, fmt.Sprintf("%d of %d refusals, queries and extensions were checked; a fault or a call of "+
 			"unknown effect could explain any result of the others", sum.Answers, sum.Answers+sum.Excused))
@@ -89,5 +88,7 @@ func undeclared(g decide.Guarantees) []string {
 	for i, need := range needs {
 		needs[i] = fmt.Sprintf("%s (%s)", strings.Join(waiting[need], ", "), need)
 	}
-	return []string{"checked only if the lock has what is in brackets: " + strings.Join(needs, "; ")}
+	return []string{
+		"checked only if the lock has what is in brackets: " + strings.Join(needs, "; ") + "; see picklock explain NAME",
+	}
 }

@@ -37,7 +37,14 @@ func Defects(all []decide.Defect, rows []*campaign.Row, verbose bool) string {
 	}
 	var text strings.Builder
 	fmt.Fprintf(&text, "%s in %s", quantity.Plural(len(heads), "defect"), quantity.Plural(seeds, "seed"))
-	if campaign.FirstCatch(rows) != nil {
+	if failed := failedByDefects(rows); failed > len(heads) {
+		fmt.Fprintf(&text, "; %d %ss fail", failed, RowNoun(rows))
+	}
+	endedEarly := slices.ContainsFunc(rows, func(row *campaign.Row) bool { return row.Ran < row.OwnSeeds().Len() })
+	canRise := func(d decide.Defect) bool { return d.Severity.Level() != severity.Critical && d.Severity.Level() != "" }
+	if endedEarly && slices.ContainsFunc(heads, canRise) {
+		text.WriteString("; the run ended early, so a level can still rise")
+	} else if campaign.FirstCatch(rows) != nil {
 		text.WriteString("; the run stopped at the first")
 	}
 	text.WriteString("\n")
@@ -50,6 +57,7 @@ func Defects(all []decide.Defect, rows []*campaign.Row, verbose bool) string {
 		for _, line := range details(d, verbose) {
 			fmt.Fprintf(&text, "   %s\n", visible.Line(line))
 		}
+		writeFaultless(&text, d, all)
 		if Fix(d) != "" {
 			table.Wrap(&text, "   fix: ", "        ", Fix(d))
 		}
@@ -91,6 +99,26 @@ func details(d decide.Defect, verbose bool) (lines []string) {
 		lines = append(lines, bookkeeping(d))
 	}
 	return lines
+}
+
+// isFaultless reports whether a defect was seen with a fault, although its seed fails without any too.
+func isFaultless(d decide.Defect) bool {
+	return d.Faultless != nil && d.Described().Severity.Needs.IsFault()
+}
+
+// writeFaultless says how the seed of a defect fails without its faults, if that has another name.
+func writeFaultless(out io.Writer, d decide.Defect, all []decide.Defect) {
+	if !isFaultless(d) || d.Faultless.Name == d.Name {
+		return
+	}
+	plain := decide.Defect{Defect: *d.Faultless}
+	fmt.Fprintf(out, "   %s\n", visible.Line("without a fault: "+plain.Name+"  "+About(plain)))
+	isListed := slices.ContainsFunc(all, func(other decide.Defect) bool {
+		return other.Open() && other.Name == plain.Name && other.Row.Implementation == d.Row.Implementation
+	})
+	if plain.Fix != "" && plain.Fix != Fix(d) && !isListed {
+		table.Wrap(out, "      its fix: ", "      ", plain.Fix)
+	}
 }
 
 // writeConsequences lists the defects under one. That its fix removes them is an inference, so each keeps its own.
@@ -139,15 +167,19 @@ func rating(d decide.Defect) string {
 	return string(d.Severity.Level()) + ": " + Impact(d)
 }
 
-// Impact says what a defect does and what that needs. It is "" for a warning.
+// Impact says what a defect does, and with which faults that was seen. It is "" for a warning.
 func Impact(d decide.Defect) string {
-	text := d.Severity.Describe(decide.SubjectOf([]*campaign.Row{d.Row}))
-	// The severity is that of the worst seed, whereas the entry has the least that any seed needs.
+	tested := decide.SubjectOf([]*campaign.Row{d.Row})
+	if isFaultless(d) {
+		return d.Severity.DescribeEffect(tested) + "; its seed also fails without any fault"
+	}
+	text := d.Severity.Describe(tested)
+	// The severity is that of the worst seed, whereas the entry has the least that any seed had.
 	switch worst := d.Severity.Needs; {
 	case d.Needs == accepted.NeedsNoFault && worst.Compare(severity.OneFault) >= 0:
-		text += "; a milder effect needs no fault"
+		text += "; a milder effect was seen without any fault"
 	case d.Needs == accepted.NeedsFault && worst == severity.SevereFault:
-		text += "; a milder effect needs no severe fault"
+		text += "; a milder effect was seen without a severe fault"
 	case d.Needs == accepted.NeedsFault && worst == severity.SeveralFaults:
 		text += `, which an entry counts as "a fault"`
 	}
@@ -160,10 +192,7 @@ func Fix(d decide.Defect) string {
 	return cmp.Or(d.Fix, cause.Declared(d.Row.Implementation, subject, zooKeeper).Fix(d.Name))
 }
 
-// Spread says that one defect fails many rows, so that their count is not taken for that of the defects. It is empty
-// unless there are more such rows than defects.
-func Spread(all []decide.Defect, rows []*campaign.Row) string {
-	showing, failed := decide.Showing(all), 0
+func failedByDefects(rows []*campaign.Row) (failed int) {
 	for _, row := range rows {
 		if slices.ContainsFunc(row.Judgement.Reasons, func(r campaign.Reason) bool {
 			return r.Conclusion != campaign.AsExpected && len(r.Defects) > 0
@@ -171,11 +200,7 @@ func Spread(all []decide.Defect, rows []*campaign.Row) string {
 			failed++
 		}
 	}
-	if len(showing) == 0 || failed <= len(showing) {
-		return ""
-	}
-	return fmt.Sprintf("%s to fix; the last line counts %ss, not defects", quantity.Plural(len(showing), "defect"),
-		RowNoun(rows))
+	return failed
 }
 
 // RowNoun is what a reader would call one of some rows.

@@ -86,10 +86,10 @@ func (s syntax) line(k campaign.KnownDefect) string {
 // HowToAccept gives the lines to paste into a user-supplied lock's declaration. It is empty if there are none.
 func HowToAccept(all []decide.Defect, lock campaign.Description) string {
 	s := syntaxOf(lock)
-	lines, counted := []string{"if a fix must wait, give its line a reason and paste it into " + s.where}, true
+	lines := []string{"if a fix must wait, give its line a reason and paste it into " + s.where}
 	line := func(d decide.Defect, k campaign.KnownDefect) string {
 		if d.Status == decide.New && (!d.Counted || k.In != "") {
-			k.Seeds, counted = 0, false
+			k.Seeds = 0
 		}
 		return s.line(k)
 	}
@@ -109,10 +109,6 @@ func HowToAccept(all []decide.Defect, lock campaign.Description) string {
 	}
 	if lines = append(lines, alternatives...); len(lines) == 1 {
 		return ""
-	}
-	lines = append(lines, "leave the other fields as they are: they keep a line from accepting a different bug")
-	if !counted {
-		lines = append(lines, "the count is that of the suite's default seeds; a run of all of them prints it")
 	}
 	return strings.Join(lines, "\n")
 }

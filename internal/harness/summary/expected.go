@@ -11,7 +11,9 @@ import (
 
 // ExpectedBug is one that a row has found, with the first seed that shows it.
 type ExpectedBug struct {
-	Name   string
+	Name string
+	// Word is the name without the code of a pattern.
+	Word   string
 	Seed   uint64
 	wanted runner.Wanted
 }
@@ -24,11 +26,13 @@ func (b ExpectedBug) Find(outcome *runner.Outcome) (runner.Choice, bool) {
 // ExpectedBugs lists the bug patterns of a row that passed, or without any, its violated properties.
 func ExpectedBugs(row *campaign.Row) (all []ExpectedBug) {
 	for _, m := range row.Mechanisms {
-		all = append(all, ExpectedBug{fmt.Sprintf("%s (%s)", m.Name, m.Number), m.Seed, runner.Wanted{Mechanism: m.Number}})
+		name := fmt.Sprintf("%s (%s)", m.Name, m.Number)
+		all = append(all, ExpectedBug{name, m.Name, m.Seed, runner.Wanted{Mechanism: m.Number}})
 	}
 	for _, p := range row.Properties {
 		if p.First != nil && len(row.Mechanisms) == 0 {
-			all = append(all, ExpectedBug{string(p.Property), p.Seed, runner.Wanted{Property: p.Property}})
+			name := string(p.Property)
+			all = append(all, ExpectedBug{name, name, p.Seed, runner.Wanted{Property: p.Property}})
 		}
 	}
 	return all

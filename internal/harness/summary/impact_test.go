@@ -15,8 +15,8 @@ func TestImpactAgreesWithTheEntry(t *testing.T) {
 	d := decide.Defect{Row: &campaign.Row{Scenario: &scenarios.Scenario{}, Implementation: "redis/getset"}}
 	d.Severity = severity.Severity{Effect: severity.Blocked, Needs: severity.SeveralFaults, Fault: "several faults"}
 	for needs, want := range map[string]string{
-		accepted.NeedsFault:   `needs several faults, which an entry counts as "a fault"`,
-		accepted.NeedsNoFault: "needs several faults; a milder effect needs no fault",
+		accepted.NeedsFault:   `seen with several faults, which an entry counts as "a fault"`,
+		accepted.NeedsNoFault: "seen with several faults; a milder effect was seen without any fault",
 	} {
 		d.Needs = needs
 		if got := Impact(d); !strings.HasSuffix(got, want) {

@@ -41,6 +41,11 @@ func NewSavedRun(out, place string, seed uint64, plan faults.Plan, story *story.
 	return r
 }
 
+// Shows reports whether a counterexample is about the violation of the saved one.
+func (r *SavedRun) Shows(s *story.Story) bool {
+	return r.story != nil && r.story.Violation.Is(s.Violation)
+}
+
 // describe adds the run to the problem that it was saved for.
 func (r *SavedRun) describe(p *ci.Problem) {
 	p.Folder, p.Plan, p.Diagram = filepath.ToSlash(r.Place), r.plan, r.diagram

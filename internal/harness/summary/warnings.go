@@ -13,9 +13,15 @@ import (
 )
 
 // WarningList has the warnings that fail nothing, the strongest first. Unless verbose, those that many correct
-// locks get take one line together. strictFlag makes one a failure, such as "--strict NAME".
+// locks get take one line together, and none beside a defect. strictFlag makes
+// one a failure, such as "--strict NAME".
 func (s *Summary) WarningList(strictFlag string, verbose bool) string {
-	if len(s.Warnings) == 0 {
+	warnings := s.Warnings
+	if !verbose && len(decide.Showing(s.Defects)) > 0 { // they would only distract from the defects
+		isCommon := func(w decide.Warning) bool { return w.Strength == decide.Common }
+		warnings = slices.DeleteFunc(slices.Clone(warnings), isCommon)
+	}
+	if len(warnings) == 0 {
 		return ""
 	}
 	var text strings.Builder
@@ -23,7 +29,7 @@ func (s *Summary) WarningList(strictFlag string, verbose bool) string {
 	several := slices.ContainsFunc(s.Rows, func(row *campaign.Row) bool {
 		return row.Implementation != s.Rows[0].Implementation
 	})
-	for _, w := range s.Warnings {
+	for _, w := range warnings {
 		if w.Strength != decide.Common || verbose {
 			s.writeWarning(&text, w, several)
 		} else if several {
@@ -55,7 +61,7 @@ func (s *Summary) writeWarning(out io.Writer, w decide.Warning, namesLock bool) 
 		}
 	}
 	if w.Strength == decide.WithoutFault {
-		facts = append(facts, "needs no fault")
+		facts = append(facts, "seen without any fault")
 	}
 	if len(facts) > 0 {
 		fmt.Fprintf(out, "   %s\n", strings.Join(facts, "; "))

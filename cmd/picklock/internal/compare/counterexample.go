@@ -47,7 +47,7 @@ type counterexample struct {
 
 const (
 	alsoOnTime = "The same case has this result with punctual waiters too."
-	onlyLate   = "This result needs late waiters: its simplest cases did not have it with punctual ones."
+	onlyLate   = "This result was seen only with late waiters: its simplest cases did not have it with punctual ones."
 )
 
 // reproduction is a witness that has had its result again, with a full trace.

@@ -207,7 +207,7 @@ func (e effect) needsNoFault() bool {
 // lead comes before the names of the columns.
 func (e effect) lead() string {
 	if e.needsNoFault() {
-		return "needs no fault, seen with"
+		return "seen without any fault; found with"
 	}
 	return "seen with"
 }

@@ -92,7 +92,7 @@ func TestRowInWords(t *testing.T) {
 	const want = `
 mine: a lease of 10s
   1. An expiry
-     two holders; needs no fault, seen with reentry
+     two holders; seen without any fault; found with reentry
   2. A race (lock.go:9, lock.go:20)
      two holders*; seen with timeout, pause (resent command)
      two holders; seen with reentry

@@ -24,6 +24,14 @@ var (
 	conditions string
 )
 
+var results = [][2]string{
+	{"two holders", "more clients relied on the lock at once than it admits"},
+	{"not linearizable", "no lock whose holds can expire can have given the grants of an overlap"},
+	{"stale-write", "the resource accepted a write of one hold after a write of a later hold"},
+	{"stuck", "a client waited in vain after the faults, although nobody held the lock"},
+	{"token-refused", "the resource rejected a write of the rightful holder, since an earlier one had a higher token"},
+}
+
 // All lists the terms. A name can occur in several.
 func All() (all []Term) {
 	for line := range strings.Lines(words + conditions) {
@@ -34,6 +42,10 @@ func All() (all []Term) {
 	all = append(all, Term{[]string{"thread-race"}, race})
 	for _, p := range append(checker.Properties(), checker.Liveness) {
 		all = append(all, Term{[]string{string(p)}, "A property that picklock checks: " + checker.About(p) + "."})
+	}
+	for _, m := range results {
+		meaning := "A result of compare, sweep and envelope, with nothing excused: " + m[1] + "."
+		all = append(all, Term{[]string{m[0]}, meaning})
 	}
 	for _, l := range checker.Limitations() {
 		all = append(all, Term{[]string{l.Name}, "A limitation, which excuses an overlap: " + l.Text + "."})

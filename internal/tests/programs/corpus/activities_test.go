@@ -27,7 +27,7 @@ var activityRows = []row{
 	// Its calls fail without a request.
 	{
 		design: activityJava, bug: "KeepsClosedSocket", defect: "stuck/asleep/no-connection", blames: "Activities.lock",
-		says:     "A retry on the old one fails",
+		says:     "Do not retry on the old one",
 		scenario: longWait + faults("lose reply of c2>redis on c2 before SET"),
 	},
 	{

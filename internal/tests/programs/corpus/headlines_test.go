@@ -19,24 +19,24 @@ var headlineRows = []row{
 	{
 		design: localGuest("python-silent-release", misleadingLocks, "WithoutTTL"), bug: "SilentRelease",
 		defect: "stuck/leaked/release",
-		says:   "without having sent a request", scenario: twoHolds + "until: 20s\n",
+		says:   "Send the release on every path", scenario: twoHolds + "until: 20s\n",
 	},
 	{
 		design: misleadingLock, bug: "LateStart", defect: "errors/handle/failed-acquire",
-		says:  "No call of this handle has sent a request",
+		says:  "does not connect again",
 		suite: "late-start",
 		scenario: clients("lock, unlock, wait 500ms, repeat") + "heal: 16s\nuntil: 40s\n" +
 			faults("down redis for 15s at 100ms", "restart c1 at 200ms"),
 	},
 	{
 		design: misleadingLock, bug: "LateStartWithoutRetries", defect: "errors/handle/failed-acquire",
-		says: "No call of this handle has sent a request",
+		says: "does not connect again",
 		scenario: clients("lock, unlock, wait 500ms, repeat") + "until: 20s\n" +
 			faults("down redis for 1500ms at 100ms", "restart c1 at 200ms"),
 	},
 	{
 		design: misleadingLock, bug: "WrongComparison", defect: "overlap/deleted/release", blames: "unlock",
-		says:     "has read the other hold's value",
+		says:     "compares the value that it reads",
 		scenario: clients("lock, wait 1300ms, unlock", holds("20ms", "900ms"), holds("1400ms", "5ms")),
 	},
 	{
@@ -51,11 +51,11 @@ var headlineRows = []row{
 	},
 	{
 		design: misleadingNode, bug: "lockMixesUnits", defect: "overlap/overwritten/acquire", blames: "attempt",
-		says: "has read the holder's value", scenario: aWaiter,
+		says: "value for expired", scenario: aWaiter,
 	},
 	{
 		design: misleadingNode, bug: "lockComparesBuffer", defect: "stuck/leaked/release", blames: "release",
-		says: "only reads", scenario: twoHolds + "until: 20s\n",
+		says: "a wrong comparison after that read", scenario: twoHolds + "until: 20s\n",
 	},
 	{
 		design: misleadingNode, bug: "lockNeverReconnects", defect: "errors/handle/failed-acquire",

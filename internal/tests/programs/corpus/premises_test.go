@@ -15,7 +15,7 @@ var premiseRows = []row{
 		design: sharedTimer, bug: "dies", defect: "lease/unrenewed/stopped", blames: "timerLock.renewAll",
 		scenario: clients("lock, work 300ms, unlock, wait 500ms, lock, work 2s, unlock") +
 			faults("cut c1-redis for 210ms silent at 80ms") + "heal: 700ms\n",
-		says: "after one has failed", missed: seenElsewhere,
+		says: "Keep renewing after a renewal has failed", missed: seenElsewhere,
 	},
 	{
 		design: sharedTimer, bug: "asks-twice", defect: "stuck/retrying/own-key", blames: "stringLock.write",

@@ -33,7 +33,7 @@ var statementRows = []row{
 	},
 	{
 		design: misstated, bug: "MissesItsTakeover", defect: "stuck/leaked/clobbered", blames: "take",
-		says: "reports a refusal", scenario: twoHolds + faults("crash c1 in its section"),
+		says: "return success if that has written", scenario: twoHolds + faults("crash c1 in its section"),
 	},
 	{
 		design: abandonedPoller, bug: "lockBroken", defect: "stuck/leaked/late-retry", blames: "poll",
@@ -43,7 +43,7 @@ var statementRows = []row{
 	{
 		design: localGuest("python-check-before-release", "python/check_before_release.py", "Repaired"),
 		bug:    "Job", step: "winner/undisturbed", defect: "stuck/left/returned", blames: "run",
-		says: "No release is sent",
+		says: "a wrong comparison after that read",
 	},
 	{
 		design: localGuest("python-breaker", "python/line_in_breaker.py", "Repaired"),

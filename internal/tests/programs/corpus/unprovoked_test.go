@@ -57,7 +57,7 @@ var unprovokedRows = []row{
 	},
 	{
 		design: unprovokedJob, bug: "MisusesWhenRefused", scenario: duringWork, defect: "code/panic/other", blames: "note",
-		says: "fails without any fault",
+		says: "Correct the code at the cited line",
 	},
 	{
 		design:   localGuest("python-misuse-after-fault", pythonUnprovoked, "MisusesAfterFault"),
