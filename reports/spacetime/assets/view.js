@@ -286,15 +286,16 @@ function goToStep(i) {
   say(`Step ${step.number}, ${seconds(step.time)}, ${step.who}: ${step.text}`);
 }
 
+let themeInAddress = "";
 function setAddress(fragment) {
   try {
-    history.replaceState(null, "", "#" + fragment);
+    history.replaceState(null, "", "#" + fragment + themeInAddress);
   } catch { /* a page without an address of its own */ }
 }
 
 // openAddress selects the step or the event that the address names.
 function openAddress() {
-  const [, what, number] = /^#(event|step)=(\d+)$/.exec(location.hash) ?? [];
+  const [, what, number] = /^#(event|step)=(\d+)(&|$)/.exec(location.hash) ?? [];
   if (what === "event") select(Number(number), {center: true});
   if (what === "step") goToStep(Number(number) - 1);
 }
@@ -430,8 +431,9 @@ function setTheme(theme) {
   $("theme").textContent = "Theme: " + theme;
   try {
     localStorage.setItem("picklock-theme", theme);
-  } catch { // a served page is sandboxed, so only its tab can remember
-    window.name = "picklock-theme=" + theme;
+  } catch { // a served page is sandboxed, so only its address can remember
+    themeInAddress = theme === "auto" ? "" : "&theme=" + theme;
+    if (themeInAddress || location.hash) setAddress(location.hash.slice(1).split("&")[0]);
   }
   draw();
 }
@@ -581,7 +583,7 @@ function begin() {
   try {
     theme = localStorage.getItem("picklock-theme") || theme;
   } catch {
-    theme = window.name.replace("picklock-theme=", "");
+    theme = location.hash.split("&theme=")[1];
   }
   list = new EventList(row => select(row));
   fillTop(row => row >= 0 ? select(row, {center: true}) : showTab("run"));
