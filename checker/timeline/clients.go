@@ -28,7 +28,7 @@ type Client struct {
 type machine struct {
 	Clients  []int       // in order of appearance
 	numbered []int       // the same by process, which is the order of the threads in a scenario
-	open     []int       // operations that are open right now
+	open     []int       // operations that are open right now, ascending; only on a named node
 	writes   []int       // write operations in order of their calls
 	impacts  impact.List // those that reached it
 }

@@ -279,13 +279,18 @@ func (tl *Timeline) call(i int, e *history.Event, c, holder int) {
 	tl.Operations = append(tl.Operations, o)
 	tl.at[i] = int32(id)
 	tl.Clients[c].open = id
-	m.open = append(m.open, id)
+	if tl.Clients[c].Node != "" { // guessCause asks only for a named node, and all other clients share one machine
+		m.open = append(m.open, id)
+	}
 }
 
 // close ends the open operation of a client, if there is one.
 func (tl *Timeline) close(c int) {
 	p := &tl.Clients[c]
-	p.Machine.open = slices.DeleteFunc(p.Machine.open, func(id int) bool { return id == p.open })
+	at, found := slices.BinarySearch(p.Machine.open, p.open)
+	if found {
+		p.Machine.open = slices.Delete(p.Machine.open, at, at+1)
+	}
 	p.open = none
 }
 

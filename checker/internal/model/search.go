@@ -27,6 +27,7 @@ type Answer struct {
 
 // The limits count work and not time, so that results are deterministic.
 const (
+	narrowest         = 16
 	maxConfigurations = 50_000 // at one return
 	baseBudget        = 20_000_000
 	budgetPerStep     = 1000
@@ -61,11 +62,16 @@ func (h *History) Check() Answer {
 		a := (&linearizability.History{Lock: linearizability.Lock{Exclusive: m.Levels == 1}, Steps: h.Steps}).Check()
 		return Answer{a.Result, a.Step, State{State: append(a.States, linearizability.Free)[0]}}
 	}
-	// A narrow search finds most linearizations quickly.
+	// A narrow search finds most linearizations quickly. The first one tries only one order of the grants.
 	shortened, budget := h.withoutLongWaits(), baseBudget+budgetPerStep*len(h.Steps)
-	for _, width := range []int{16, 256, maxConfigurations} {
+	first := search{History: h, budget: budget, width: narrowest, incomplete: true}
+	ordered := first.run(inOrderOfGrants(h.Steps))
+	if ordered.Result == linearizability.Legal {
+		return ordered
+	}
+	for _, width := range []int{narrowest, 256, maxConfigurations} {
 		s := search{History: shortened, budget: budget, width: width}
-		answer := s.run()
+		answer := s.run(fromCalls(shortened.Steps))
 		if answer.Step != nil {
 			answer.Step = (&linearizability.History{Steps: h.Steps}).Original(answer.Step)
 		}
@@ -86,21 +92,21 @@ func (h *History) withoutLongWaits() *History {
 	return &History{h.Model, steps, h.Detail}
 }
 
-func (s *search) run() Answer {
-	h := s.History
+// run searches for an order of some steps, which are sorted by the starts of their windows.
+func (s *search) run(windows []window) Answer {
 	s.current, s.stepsLeft = []configuration{{state: free}}, map[int32]int{}
 	var returns []*linearizability.Step
-	for i := range h.Steps {
-		s.stepsLeft[h.Steps[i].Client]++
-		if h.Steps[i].Return != linearizability.None {
-			returns = append(returns, &h.Steps[i])
+	for _, w := range windows {
+		s.stepsLeft[w.step.Client]++
+		if w.step.Return != linearizability.None {
+			returns = append(returns, w.step)
 		}
 	}
 	slices.SortFunc(returns, func(a, b *linearizability.Step) int { return cmp.Compare(a.Return, b.Return) })
 	called := 0
 	for _, x := range returns {
-		for ; called < len(h.Steps) && h.Steps[called].Call <= x.Return; called++ {
-			s.pending = append(s.pending, &h.Steps[called])
+		for ; called < len(windows) && windows[called].from <= x.Return; called++ {
+			s.pending = append(s.pending, windows[called].step)
 			for i := range s.current {
 				s.current[i].done += "0"
 			}

@@ -71,3 +71,55 @@ func TestSearchAgreesWithPorcupine(t *testing.T) {
 		}
 	}
 }
+
+// timedHistory builds the history of a lock with a lease, in which an event's position is also its time.
+type timedHistory struct {
+	History
+	lease time.Duration
+}
+
+func (h *timedHistory) add(client int, action linearizability.Action, call, returned int) {
+	x := linearizability.Step{Call: call, Return: returned}
+	x.Client, x.Action, x.Lenient = int32(client), action, returned == linearizability.None
+	h.Steps = append(h.Steps, x)
+}
+
+func (h *timedHistory) result() linearizability.Result {
+	h.Model = Model{Leased: true, Levels: 1}
+	h.Detail = func(x *linearizability.Step) Detail {
+		return Detail{Called: time.Duration(x.Call), Returned: time.Duration(x.Return), Lease: h.lease}
+	}
+	return h.Check().Result
+}
+
+func TestQueueThatOutlastsItsLeaseIsLegal(t *testing.T) {
+	const waiters, served = 1200, 1000
+	h := &timedHistory{lease: 500}
+	for client := range waiters {
+		granted := waiters + 10*client
+		if client >= served {
+			granted = linearizability.None
+		}
+		h.add(client, linearizability.Acquire, client, granted)
+	}
+	for client := range served {
+		h.add(client, linearizability.Release, waiters+10*client+7, waiters+10*client+8)
+	}
+	if got := h.result(); got != linearizability.Legal {
+		t.Errorf("got %v, want a legal history", got)
+	}
+}
+
+// Client 0 is granted the lock first, and gets its reply last. That fits only if its lease had expired by then.
+func TestGrantsNeedNotFollowTheirReplies(t *testing.T) {
+	for lease, want := range map[time.Duration]linearizability.Result{
+		10: linearizability.Legal, 30: linearizability.Illegal,
+	} {
+		h := &timedHistory{lease: lease}
+		h.add(0, linearizability.Acquire, 0, 22)
+		h.add(1, linearizability.Acquire, 20, 21)
+		if got := h.result(); got != want {
+			t.Errorf("with a lease of %d: got %v, want %v", lease, got, want)
+		}
+	}
+}
