@@ -26,6 +26,8 @@ type Lock struct {
 	Owners    map[string][]int // the processes that go by an identity, in order of appearance
 	Clocks    clocks
 	calls     []timeline.Call
+	factsOf   map[string][]int           // by lock
+	holdsOf   map[string][]checker.Claim // by lock
 }
 
 // Of takes from a timeline what is about one lock.
@@ -33,12 +35,20 @@ func Of(tl *timeline.Timeline, lock string) *Lock {
 	c := &Lock{
 		Timeline: tl, calls: tl.Calls(), CallAt: make([]int, len(tl.Events)), Owners: map[string][]int{},
 		Nodes: map[string][]int{}, MachineOf: map[int]string{}, Clocks: readClocks(&tl.Header, tl.Events),
+		factsOf: map[string][]int{}, holdsOf: map[string][]checker.Claim{},
 	}
 	for i := range c.Events {
 		c.CallAt[i] = tl.CallOf(i)
-		if e := &c.Events[i]; e.ByClient() {
+		e := &c.Events[i]
+		if e.ByClient() {
 			c.meet(e)
 		}
+		if IsFact(e) {
+			c.factsOf[e.Key] = append(c.factsOf[e.Key], i)
+		}
+	}
+	for _, claim := range checker.Claims(tl) {
+		c.holdsOf[claim.Lock] = append(c.holdsOf[claim.Lock], claim)
 	}
 	return c.About(lock)
 }
@@ -46,17 +56,7 @@ func Of(tl *timeline.Timeline, lock string) *Lock {
 // About has another lock of the same history in view.
 func (c *Lock) About(lock string) *Lock {
 	other := *c
-	other.Key, other.Facts, other.Holds = lock, nil, nil
-	for i := range c.Events {
-		if e := &c.Events[i]; IsFact(e) && e.Key == lock {
-			other.Facts = append(other.Facts, i)
-		}
-	}
-	for _, claim := range checker.Claims(c.Timeline) {
-		if claim.Lock == lock {
-			other.Holds = append(other.Holds, claim)
-		}
-	}
+	other.Key, other.Facts, other.Holds = lock, c.factsOf[lock], c.holdsOf[lock]
 	return &other
 }
 

@@ -196,7 +196,7 @@ func (t *tracer) addCounts() {
 			delete(waiting, e.Process)
 		}
 		if asks && e.Type == history.Invoke {
-			if !slices.Contains(locks, e.Key) {
+			if waiters[e.Key] == nil {
 				locks = append(locks, e.Key)
 			}
 			waiting[e.Process] = e.Key
