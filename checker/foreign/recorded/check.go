@@ -51,6 +51,9 @@ func (c Checker) Check(h *history.History) []checker.Verdict {
 		return verdicts
 	}
 	for i, v := range verdicts {
+		if v.Property == checker.MutualExclusion && v.Result == checker.Holds {
+			verdicts[i].Why += conditionOfPass(tl)
+		}
 		if v.Property == checker.Errors && v.Result == checker.Violated && c.UnrecordedFaults && c.Properties == nil {
 			verdicts[i] = checker.Verdict{
 				Property: v.Property, Result: checker.Unknown,
