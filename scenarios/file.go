@@ -361,9 +361,6 @@ func readFaults(s *Scenario, value document.Value) ([]faults.Template, error) {
 	if err := value.Decode(&lines); err != nil {
 		return nil, err
 	}
-	if err := s.checkRoomForFaults(len(lines)); err != nil {
-		return nil, err
-	}
 	texts := make([]string, len(lines))
 	for i, line := range lines {
 		texts[i] = s.inUnits(line.Value)

@@ -38,3 +38,13 @@ func TestTooManyFaultsAreRefused(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestFaultsUpToTheLimitAreAccepted(t *testing.T) {
+	for lines, isValid := range map[int]bool{mostFaults: true, mostFaults + 1: false} {
+		text := smallest + "faults: |\n  # no fault\n" + strings.Repeat("  crash c1 at 1s\n", lines)
+		_, err := Parse("a.yaml", []byte(text))
+		if (err == nil) != isValid {
+			t.Errorf("%d lines: %v", lines, err)
+		}
+	}
+}
