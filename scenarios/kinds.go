@@ -51,6 +51,12 @@ func (v Variation) withKind(s *Scenario) (*Scenario, error) {
 	return s.withAcquires(func(thread int, step *Step) { step.Read = 100*thread < share*len(s.Programs) }), nil
 }
 
+// The suffixes of the names of the variants that forKind derives.
+const (
+	readVariant = "-read"
+	keysVariant = "-keys"
+)
+
 // forKind turns a scenario of the suite into those for this kind of lock. For a mutex that is the scenario itself.
 func (l fitting) forKind(s *Scenario) []*Scenario {
 	g, all := l.Guarantees, []*Scenario{s}
@@ -70,14 +76,14 @@ func (l fitting) forKind(s *Scenario) []*Scenario {
 		s.occupy(g.Permits - 1)
 	case !dedicated && s.Warning == "" && s.Threads != SameHandle:
 		if g.ReadWrite { // most faults aim at c1
-			variant("-read", func(thread int, step *Step) { step.Read = thread != 1 })
+			variant(readVariant, func(thread int, step *Step) { step.Read = thread != 1 })
 		}
 		if g.Keys > 1 {
 			sets := []string{"a ab", "ab a", "ab", "b a"}
 			if g.Keys > 2 {
 				sets[1] = "ab b a"
 			}
-			variant("-keys", func(thread int, step *Step) { step.Keys = sets[thread%len(sets)] })
+			variant(keysVariant, func(thread int, step *Step) { step.Keys = sets[thread%len(sets)] })
 		}
 	}
 	for _, v := range all {

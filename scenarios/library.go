@@ -14,8 +14,12 @@ import (
 var library embed.FS
 
 // Library returns the scenarios that come with the program, sorted by name.
-func Library() []*Scenario {
-	all := embedded(library, "library", Parse)
+func Library() []*Scenario { return LibraryMatching("") }
+
+// LibraryMatching returns those of Library whose names contain a text. It parses no other file.
+func LibraryMatching(part string) []*Scenario {
+	matches := func(name string) bool { return strings.Contains(name, part) }
+	all := embedded(library, "library", matches, Parse)
 	for _, s := range all {
 		s.Source = ""
 	}
@@ -23,18 +27,32 @@ func Library() []*Scenario {
 	return all
 }
 
-// embedded reads the scenarios of a folder that is part of the program, except those that parse to nil.
-func embedded(files embed.FS, folder string, parse func(name string, text []byte) (*Scenario, error)) []*Scenario {
+// embeddedNames lists the scenarios of a folder that is part of the program. Each file has the name of its scenario.
+func embeddedNames(files embed.FS, folder string) (names []string) {
 	entries, err := files.ReadDir(folder)
 	if err != nil {
 		panic(err) // the folder is a constant
 	}
-	var all []*Scenario
 	for _, entry := range entries {
+		names = append(names, strings.TrimSuffix(entry.Name(), ".yaml"))
+	}
+	return names
+}
+
+// embedded reads the wanted scenarios of such a folder, except those that parse to nil.
+func embedded(
+	files embed.FS, folder string, isWanted func(name string) bool,
+	parse func(file string, text []byte) (*Scenario, error),
+) []*Scenario {
+	var all []*Scenario
+	for _, name := range embeddedNames(files, folder) {
+		if !isWanted(name) {
+			continue
+		}
 		var s *Scenario
-		text, err := files.ReadFile(folder + "/" + entry.Name())
+		text, err := files.ReadFile(folder + "/" + name + ".yaml")
 		if err == nil {
-			s, err = parse(entry.Name(), text)
+			s, err = parse(name+".yaml", text)
 		}
 		if err != nil {
 			panic(fmt.Sprintf("a built-in scenario is invalid: %v", err)) // the tests parse every one
@@ -62,11 +80,7 @@ func Load(word string) (*Scenario, error) {
 		}
 		return s, err
 	}
-	var names []string
-	for _, s := range Library() {
-		names = append(names, s.Name)
-	}
-	meant := near.Meant(word, names)
+	meant := near.Meant(word, embeddedNames(library, "library"))
 	if meant != "" {
 		meant += " "
 	}

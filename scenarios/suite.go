@@ -21,10 +21,21 @@ var suite embed.FS
 // Suite returns the scenarios that a lock with these guarantees must pass, fitted to its backend, its number of servers
 // and its lease. Those with the most seeds, which find the most bugs, come first, and those that draw their cases last.
 func Suite(lock impl.Entry, servers int, lease time.Duration) []*Scenario {
+	return SuiteMatching("", lock, servers, lease)
+}
+
+// SuiteMatching returns those of Suite whose names contain a text. It parses only the files that they come from.
+func SuiteMatching(part string, lock impl.Entry, servers int, lease time.Duration) []*Scenario {
+	mayMatch := func(name string) bool {
+		return strings.Contains(name+readVariant, part) || strings.Contains(name+keysVariant, part)
+	}
 	tested := fitting{Entry: lock, servers: max(servers, 1), lease: lease}
 	var all []*Scenario
-	for _, s := range embedded(suite, tested.subject().Suite, tested.parse) {
+	for _, s := range embedded(suite, tested.subject().Suite, mayMatch, tested.parse) {
 		for _, v := range tested.forKind(s) {
+			if !strings.Contains(v.Name, part) {
+				continue
+			}
 			if lock.Library && sampling.Halved(v.Name) {
 				v.Seeds /= 2
 				v.Text = v.YAML()

@@ -79,7 +79,7 @@ func explain(cmd *cobra.Command, args []string, only explainFilter) error {
 		writeMeanings(&page, word, meanings(glossary, word))
 		isEnding := slices.ContainsFunc(all, endsIn(word))
 		if page.Len() == 0 && !isEnding {
-			writeMeanings(&page, word, meanings(scenarioTerms(), word))
+			writeMeanings(&page, word, meanings(scenarioTerms(word), word))
 		} else if page.Len() > 0 && isEnding && err != nil {
 			table.Wrap(&page, "Also: ", "      ", err.Error())
 		}
@@ -103,9 +103,10 @@ func allTerms() []terms.Term {
 	return append(all, terms.Term{Names: []string{"terms"}, Meaning: strings.Join(slices.Compact(names), ", ") + "."})
 }
 
-// scenarioTerms is slow, since it reads every scenario.
-func scenarioTerms() (all []terms.Term) {
-	for _, s := range slices.Concat(scenarios.Library(), source.WholeSuite(), functionSuites()) {
+// scenarioTerms has the scenarios that a word may name, also as a plural or with spaces for hyphens.
+func scenarioTerms(word string) (all []terms.Term) {
+	part := strings.TrimSuffix(strings.ReplaceAll(strings.ToLower(strings.TrimSpace(word)), " ", "-"), "s")
+	for _, s := range slices.Concat(scenarios.LibraryMatching(part), source.WholeSuite(part), functionSuites(part)) {
 		all = append(all, terms.Term{Names: []string{s.Name}, Meaning: "A scenario. " + s.About})
 	}
 	return all

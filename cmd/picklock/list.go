@@ -57,7 +57,8 @@ func (l listed) isVariantOf(other listed) bool {
 
 const suiteSection = "THE SUITE, for user-supplied locks"
 
-func allListed() (all []listed) {
+// allListed may leave out the scenarios whose names lack a text, since parsing them all takes a second.
+func allListed(part string) (all []listed) {
 	for _, e := range runner.Catalogue().List() {
 		all = append(all, listed{"LOCKS", e.Name, e.About, nil, func(out io.Writer) { listImplementation(out, e) }})
 	}
@@ -66,9 +67,9 @@ func allListed() (all []listed) {
 			all = append(all, listed{section, s.Name, s.About, s.Text, func(out io.Writer) { listScenario(out, s) }})
 		}
 	}
-	add("SCENARIOS, for built-in locks", scenarios.Library())
-	add(suiteSection, source.WholeSuite())
-	add(functionSection, functionSuites())
+	add("SCENARIOS, for built-in locks", scenarios.LibraryMatching(part))
+	add(suiteSection, source.WholeSuite(part))
+	add(functionSection, functionSuites(part))
 	for _, s := range cases.BuiltIn() {
 		details := func(out io.Writer) {
 			fmt.Fprintln(out, s.Source)
@@ -80,7 +81,7 @@ func allListed() (all []listed) {
 }
 
 func list(out io.Writer, name string, verbose bool) error {
-	if text, err := scenarios.LibraryText(name); err == nil && !verbose { // listing the suite takes half a second
+	if text, err := scenarios.LibraryText(name); err == nil && !verbose {
 		_, err = out.Write(text)
 		return err
 	}
@@ -92,7 +93,7 @@ func list(out io.Writer, name string, verbose bool) error {
 		return err
 	}
 	name, ofSuite := strings.CutPrefix(name, "suite/")
-	items := slices.DeleteFunc(allListed(), func(item listed) bool {
+	items := slices.DeleteFunc(allListed(name), func(item listed) bool {
 		return !strings.Contains(item.name, name) || ofSuite && item.section != suiteSection
 	})
 	if len(items) == 0 {
@@ -135,12 +136,14 @@ func clipped(line string) string {
 
 const functionSection = "THE SUITES for jobs and leader loops"
 
-// functionSuites has their scenarios. Their texts keep their units, so that a copy fits any application.
-func functionSuites() (all []*scenarios.Scenario) {
+// functionSuites has their scenarios whose names contain a text. Their files keep their units, so that a copy fits any
+// application.
+func functionSuites(part string) (all []*scenarios.Scenario) {
 	job, loop := impl.Job{Longest: time.Second}, impl.Loop{Within: 3 * time.Second}
 	for _, g := range []impl.Guarantees{{Job: job}, {Loop: loop}} {
 		for _, backend := range []string{scenarios.RedisMachine, scenarios.ZooKeeperMachine} {
-			all = append(all, scenarios.Suite(impl.Entry{Library: true, Backend: backend, Guarantees: g}, 1, time.Second)...)
+			application := impl.Entry{Library: true, Backend: backend, Guarantees: g}
+			all = append(all, scenarios.SuiteMatching(part, application, 1, time.Second)...)
 		}
 	}
 	for _, s := range all {

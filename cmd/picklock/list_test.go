@@ -17,7 +17,7 @@ func TestListHasTheWholeSuite(t *testing.T) {
 	if len(files) == 0 {
 		t.Fatal("the suite's files have moved")
 	}
-	listed := source.WholeSuite()
+	listed := source.WholeSuite("")
 	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
 		if !slices.ContainsFunc(listed, func(s *scenarios.Scenario) bool { return s.Name == name }) {

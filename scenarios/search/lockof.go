@@ -5,7 +5,9 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 
+	"github.com/picklock-dev/picklock/internal/base/upgrade"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
@@ -14,12 +16,30 @@ var (
 	buildLine = regexp.MustCompile(`(?m)^\s*(?:build\s+|run\s.*\bbuild=)(\S+)`)
 )
 
+// savedFile returns the replay file in a directory, or else name.
+func savedFile(name string) string {
+	info, err := os.Stat(name)
+	if err == nil && info.IsDir() {
+		return filepath.Join(name, ReplayFile)
+	}
+	return name
+}
+
+// IsSavedRun reports whether name is a replay file, its directory or a script. It leaves a pipe unread.
+func IsSavedRun(name string) bool {
+	name = savedFile(name)
+	info, err := os.Stat(name)
+	if err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	text, _ := readFile(name) // whoever reads it next says what is wrong
+	return IsScript(text) || strings.HasPrefix(upgrade.Format(newLines(name, text).statement()), replayFormat)
+}
+
 // LockOf names the lock of a replay file, its directory or a script, and the build that ran it, if the file says.
 // Unlike ReadSetup it works before the lock is registered.
 func LockOf(name string) (lock, build string, err error) {
-	if info, err := os.Stat(name); err == nil && info.IsDir() {
-		name = filepath.Join(name, ReplayFile)
-	}
+	name = savedFile(name)
 	text, err := readFile(name)
 	if err != nil {
 		return "", "", err

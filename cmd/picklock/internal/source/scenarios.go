@@ -13,9 +13,11 @@ import (
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/scenarios/search"
 )
 
 // Suite returns the scenarios of the suite for the locks of --in, or the one of this name; none = it has no such.
@@ -36,7 +38,7 @@ func (in *LockSource) LoadScenario(word string) (*scenarios.Scenario, error) {
 	if in.Pkg == nil {
 		scenario, err := scenarios.Load(word)
 		named := func(s *scenarios.Scenario) bool { return s.Name == word }
-		if err != nil && !isFile(word) && slices.ContainsFunc(WholeSuite(), named) {
+		if err != nil && !isFile(word) && slices.ContainsFunc(WholeSuite(word), named) {
 			return in.loadFromSuite(word)
 		}
 		return scenario, err
@@ -57,12 +59,20 @@ func (in *LockSource) LoadScenario(word string) (*scenarios.Scenario, error) {
 	return scenario, err
 }
 
-// explainingLocks refuses the name of a lock as an argument, which would be taken for a missing file.
-func explainingLocks(in *LockSource, run func(*cobra.Command, []string) error) func(*cobra.Command, []string) error {
+// explainingArguments refuses a lock or a saved run in place of a scenario. The one would be taken for a missing file,
+// and the other for invalid YAML.
+func explainingArguments(
+	in *LockSource, run func(*cobra.Command, []string) error,
+) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
 		for _, arg := range args {
-			if cmd.Flags().Lookup("impl") != nil && in.isLock(arg) {
+			switch {
+			case cmd.Flags().Lookup("impl") == nil: // the command takes no scenarios
+			case in.isLock(arg):
 				return cli.Usage("%s is a lock: write --impl %[1]s", arg)
+			case isFile(arg) && search.IsSavedRun(arg):
+				return cli.Usage("%s is a saved run and not a scenario: write %s replay %s", arg, cli.ProgramName(),
+					visible.Shell(arg))
 			}
 		}
 		return run(cmd, args)
@@ -149,7 +159,7 @@ func (in *LockSource) ScenarioFor(word, lock string) (*scenarios.Scenario, error
 		return scenario, nil
 	}
 	// A measurement needs no black box, which would cost it the direct transport.
-	for _, s := range scenarios.Suite(entry, ServersOf(entry), lease) {
+	for _, s := range scenarios.SuiteMatching(word, entry, ServersOf(entry), lease) {
 		if s.Name == word {
 			return s, nil
 		}
@@ -157,8 +167,9 @@ func (in *LockSource) ScenarioFor(word, lock string) (*scenarios.Scenario, error
 	return nil, err
 }
 
-// WholeSuite has the scenarios of the suite for any lock, each fitted to the simplest lock that it applies to.
-func WholeSuite() (all []*scenarios.Scenario) {
+// WholeSuite has the scenarios of the suite for any lock whose names contain a text. Each is fitted to the simplest
+// lock that it applies to.
+func WholeSuite(part string) (all []*scenarios.Scenario) {
 	add := func(suite []*scenarios.Scenario) {
 		for _, s := range suite {
 			if !slices.ContainsFunc(all, func(other *scenarios.Scenario) bool { return other.Name == s.Name }) {
@@ -180,11 +191,11 @@ func WholeSuite() (all []*scenarios.Scenario) {
 			if g.Cluster && (on.servers > 1 || on.backend != scenarios.RedisMachine) {
 				continue
 			}
-			add(scenarios.Suite(lock, on.servers, time.Second))
+			add(scenarios.SuiteMatching(part, lock, on.servers, time.Second))
 		}
 	}
 	renewing := impl.Entry{Library: true, Backend: scenarios.RedisMachine, Guarantees: every}
-	add(scenarios.Suite(renewing, 1, 10*time.Second)) // late-reply needs a longer lease
+	add(scenarios.SuiteMatching(part, renewing, 1, 10*time.Second)) // late-reply needs a longer lease
 	slices.SortFunc(all, func(a, b *scenarios.Scenario) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }

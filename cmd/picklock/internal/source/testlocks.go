@@ -49,7 +49,7 @@ func TakesPackage(newCommand func(*LockSource) *cobra.Command) *cobra.Command {
 		"test the locks of this Go `package` (see picklock.Test), or of this file in another language")
 	var guests guestFlags
 	guests.add(cmd)
-	run := explainingLocks(in, cmd.RunE)
+	run := explainingArguments(in, cmd.RunE)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := guests.check(p); err != nil {
 			return err
