@@ -28,9 +28,9 @@ func (r *Recording) NoteTimeUnit() error {
 	case r.timeUnit == 0 && hasTimes:
 		span := r.Events[len(r.Events)-1].Time - r.Events[0].Time
 		r.remark(fmt.Sprintf("times are nanoseconds, so the history spans %v; --time-unit changes that", span))
-	case r.timeUnit == 0:
+	case r.timeUnit == 0, r.timeUnit == time.Nanosecond && r.Format == Picklock:
 	case r.Format == Picklock:
-		return errors.New("picklock's format is always in nanoseconds")
+		return errors.New("picklock's format is always in nanoseconds; pass the unit to convert, with the original file")
 	case !hasTimes:
 		return errors.New(`no operation has the key "time"`)
 	}
@@ -43,7 +43,7 @@ func (v *value) duration(unit time.Duration) (d time.Duration, want string) {
 	if unit <= time.Nanosecond {
 		n, whole := v.integer()
 		if !whole {
-			return 0, "nanoseconds as a whole number, or check's --time-unit"
+			return 0, "nanoseconds as a whole number, or --time-unit"
 		}
 		return time.Duration(n), ""
 	}

@@ -59,7 +59,7 @@ func fixture(t *testing.T, name string) string {
 func TestReadersIgnoreEncodingAndSpacing(t *testing.T) {
 	long.ForChange(t)
 	readHistory := func(name string) (any, error) {
-		r, _, err := cli.ReadRecording(nil, name, foreign.Auto, 0)
+		r, _, err := new(cli.HistoryReader).Read(nil, name)
 		if err == nil { // without the line of each event, which blank lines change
 			r = &foreign.Recording{History: r.History, Format: r.Format, Object: r.Object, Assumed: r.Assumed}
 		}

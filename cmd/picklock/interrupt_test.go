@@ -3,10 +3,12 @@ package main
 import (
 	"bytes"
 	"context"
+	"io"
 	"os"
 	"path/filepath"
 	"testing"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/reports/ci"
 )
 
@@ -43,5 +45,45 @@ func TestInterruptKeepsCounterexample(t *testing.T) {
 	}
 	if _, err := os.Stat(filepath.Join(out, result.Defects[0].Problem.Folder, "report.html")); err != nil {
 		t.Error(err)
+	}
+}
+
+// stalled is a pipe that interrupts the command when it is used, and then blocks until the test has ended.
+type stalled struct {
+	interrupt func()
+	ended     <-chan struct{}
+}
+
+func (s stalled) Read([]byte) (int, error) {
+	s.interrupt()
+	<-s.ended
+	return 0, io.ErrClosedPipe
+}
+
+func (s stalled) Write(p []byte) (int, error) { return s.Read(p) }
+
+func TestInterruptEndsCommandsThatWaitForAPipe(t *testing.T) {
+	directory := t.TempDir()
+	history, out := filepath.Join(directory, "h.edn"), filepath.Join(directory, "out")
+	write(t, history, "{:process 0 :type :invoke :f :acquire :time 1}\n{:process 0 :type :ok :f :acquire :time 2}\n"+
+		"{:process 0 :type :invoke :f :release :time 3}\n")
+	for _, args := range [][]string{
+		{"check", "-"},
+		{"convert", "-", "--out", out},
+		{"export", "-", "--out", out},
+		{"plot", "-", "--out", out},
+		{"export", history, "--trace", "-", "--out", out},
+		{"convert", history},
+		{"export", history},
+		{"plot", history, "--kind", "holders", "--out", out},
+	} {
+		ctx, interrupt := context.WithCancel(t.Context())
+		pipe := stalled{interrupt, t.Context().Done()}
+		code := execute(ctx, args, streams{pipe, pipe, io.Discard})
+		interrupt()
+		left, _ := filepath.Glob(filepath.Join(directory, "*", "*"))
+		if code != cli.ExitUnknown || len(left) > 0 {
+			t.Errorf("%v: exit code %d, and it has left %v", args, code, left)
+		}
 	}
 }

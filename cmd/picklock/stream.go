@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"sync"
+	"sync/atomic"
 	"syscall"
 
 	"golang.org/x/term"
@@ -18,7 +19,9 @@ type stream struct {
 
 	mutex    sync.Mutex
 	isClosed bool
-	failure  error // of another kind, such as a full disk
+	// failure is of another kind, such as a full disk. It is read without the mutex, which an interrupted write to a
+	// full pipe still holds.
+	failure atomic.Pointer[error]
 }
 
 // writer returns a terminal itself, since its width and a debugger need the file.
@@ -41,7 +44,7 @@ func (s *stream) Write(p []byte) (int, error) {
 	case s.isClosed && s.onClose != nil:
 		s.onClose()
 	case err != nil && !s.isClosed:
-		s.failure = err
+		s.failure.Store(&err)
 		return n, err
 	}
 	return len(p), nil
@@ -49,7 +52,9 @@ func (s *stream) Write(p []byte) (int, error) {
 
 // err says why some output is missing, unless its reader did not want it.
 func (s *stream) err() error {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	return s.failure
+	failure := s.failure.Load()
+	if failure == nil {
+		return nil
+	}
+	return *failure
 }

@@ -25,12 +25,12 @@ import (
 // checkCommand is "check" with its flags.
 type checkCommand struct {
 	recorded.Checker
-	format                    foreign.Format
+	reader                    cli.HistoryReader
 	properties, guarantees    []string
 	refusals, values          []string
 	model, output, trim, page string
 	reading                   foreign.Reading
-	lease, unit               time.Duration
+	lease                     time.Duration
 }
 
 // NewCheck makes the command check.
@@ -62,9 +62,7 @@ Exit codes, the first that applies to any file:
 	flags.DurationVar(&c.lease, "lease", 0, "`time` after which a hold expires, if the file does not say")
 	flags.DurationVar(&c.LivenessBound, "liveness-bound", 0,
 		"`time` that a wanted lock may stay free once faults are over (default that of the run, or not checked)")
-	cli.RegisterHistoryFormat(cmd, &c.format)
-	cli.Parse(cmd, &c.unit, "time-unit", "`unit` of the times in other tools' formats: ns, us, ms or s (default ns)",
-		foreign.ParseTimeUnit)
+	c.reader.Register(cmd)
 	flags.StringSliceVar(&c.refusals, "refusal", nil,
 		"`words` in the errors, or operations such as cas, that make a fail a refusal, with commas")
 	flags.StringSliceVar(&c.values, "value", nil,
@@ -174,12 +172,9 @@ func worseCheck(a, b int) int {
 
 // check reads and checks one file.
 func (c *checkCommand) check(stdin io.Reader, name string) (*checked, error) {
-	r, name, err := cli.ReadRecording(stdin, name, c.format, c.unit)
+	r, name, err := c.reader.Read(stdin, name)
 	if err != nil {
 		return nil, err
-	}
-	if err := r.NoteTimeUnit(); err != nil {
-		return nil, fmt.Errorf("%s: --time-unit: %w", name, err)
 	}
 	with := c.Checker
 	if with.Object = cmp.Or(c.Object, r.Object); with.Object != foreign.Lock && (c.trim != "" || c.page != "") {
@@ -217,8 +212,7 @@ func (c *checkCommand) report(cmd *cobra.Command, result *checked) error {
 	if c.trim == "" && c.page == "" {
 		return nil
 	}
-	_, err := cli.UntilInterrupted(cmd.Context(), func() (any, error) {
-		return nil, result.writeEvidence(cmd.ErrOrStderr(), c.trim, c.page)
+	return cli.DoUntilInterrupted(cmd.Context(), func() error {
+		return result.writeEvidence(cmd.ErrOrStderr(), c.trim, c.page)
 	})
-	return err
 }

@@ -10,12 +10,11 @@ import (
 	"github.com/picklock-dev/picklock/checker/foreign"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
-	"github.com/picklock-dev/picklock/internal/base/disk"
 )
 
 // convertCommand is "convert" with its flags.
 type convertCommand struct {
-	format  foreign.Format
+	reader  cli.HistoryReader
 	to, out string
 }
 
@@ -31,41 +30,35 @@ func NewConvert() *cobra.Command {
 		Short: "Convert a history to or from Jepsen's formats",
 		Long: `Convert reads a history as "picklock check" does, and writes it in picklock's
 format, as Jepsen operations or as a table. Only picklock's format has a header;
-convert lists the header fields that are lost.`,
-		Example: `  picklock convert history.edn --out history.jsonl
+convert lists the header fields that are lost. It writes times in nanoseconds.`,
+		Example: `  picklock convert history.edn --time-unit ms --out history.jsonl
   picklock convert picklock-out/latest --to csv`,
 		Args: cli.OneArgument("one history, or - for standard input"),
 		RunE: c.run,
 	}
-	cli.RegisterHistoryFormat(cmd, &c.format)
-	cmd.Flags().StringVar(&c.to, "to", "picklock", "`format` to write: picklock, edn, json or csv")
+	c.reader.Register(cmd)
+	cmd.Flags().StringVar(&c.to, "to", "picklock",
+		"`format` to write: picklock, edn, json or csv; an --out that ends in .edn or .csv sets it too")
 	cmd.Flags().StringVar(&c.out, "out", "", "`file` to write (default standard output)")
 	return cmd
 }
 
 func (c *convertCommand) run(cmd *cobra.Command, args []string) error {
-	to := strings.ToLower(c.to)
+	to := outputFormat(cmd, c.to, c.out)
 	write := historyWriters[to]
 	if write == nil {
 		return cli.Usage("--to %q: want picklock, edn, json or csv", c.to)
 	}
 	r, err := cli.UntilInterrupted(cmd.Context(), func() (*foreign.Recording, error) {
-		r, _, err := cli.ReadRecording(cmd.InOrStdin(), args[0], c.format, 0)
-		return r, err
+		return c.reader.ReadWithNotes(cmd, args[0])
 	})
 	if err != nil {
 		return err
 	}
-	for _, assumed := range r.Assumed.Texts() {
-		cli.WriteLine(cmd.ErrOrStderr(), "assumed: ", assumed)
-	}
 	if lost := headerFields(r.Header); len(lost) > 0 && to != string(foreign.Picklock) {
 		cli.WriteLine(cmd.ErrOrStderr(), "lost: ", to+" has no header for "+strings.Join(lost, ", "))
 	}
-	if c.out == "" {
-		return write(cmd.OutOrStdout(), &r.History)
-	}
-	return disk.ReplaceFile(c.out, func(w io.Writer) error { return write(w, &r.History) })
+	return writeOutput(cmd, c.out, func(w io.Writer) error { return write(w, &r.History) })
 }
 
 // headerFields returns the JSON keys of the fields that are set.

@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
-	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/export"
 	"github.com/picklock-dev/picklock/reports/page"
@@ -17,7 +16,10 @@ import (
 
 var exportFormats = []string{"perfetto", "shiviz", "csv"}
 
-type exportCommand struct{ to, table, trace, out string }
+type exportCommand struct {
+	reader                cli.HistoryReader
+	to, table, trace, out string
+}
 
 // NewExport makes the command export.
 func NewExport() *cobra.Command {
@@ -36,8 +38,10 @@ history from standard input.
 		Args: cli.OneArgument("one run directory or history"),
 		RunE: x.run,
 	}
+	x.reader.Register(cmd)
 	flags := cmd.Flags()
-	flags.StringVar(&x.to, "to", exportFormats[0], "output `format`: "+strings.Join(exportFormats, ", "))
+	flags.StringVar(&x.to, "to", exportFormats[0],
+		"output `format`: "+strings.Join(exportFormats, ", ")+"; an --out that ends in .csv sets it too")
 	flags.StringVar(&x.table, "table", reports.Tables()[0], "`table` for csv: "+strings.Join(reports.Tables(), ", "))
 	flags.StringVar(&x.trace, "trace", "", "trace `file` (default that of the directory)")
 	flags.StringVar(&x.out, "out", "", "output `file` (default standard output)")
@@ -45,8 +49,10 @@ history from standard input.
 }
 
 func (x *exportCommand) run(cmd *cobra.Command, args []string) error {
-	x.to, x.table = strings.ToLower(x.to), strings.ToLower(x.table)
+	x.to, x.table = outputFormat(cmd, x.to, x.out), strings.ToLower(x.table)
 	switch changed := cmd.Flags().Changed; {
+	case x.to == "edn":
+		return cli.Usage("export does not write EDN; use %s convert", cli.ProgramName())
 	case !slices.Contains(exportFormats, x.to):
 		return cli.Usage("--to %q: want one of %s", x.to, strings.Join(exportFormats, ", "))
 	case changed("table") && x.to != "csv":
@@ -58,33 +64,40 @@ func (x *exportCommand) run(cmd *cobra.Command, args []string) error {
 	case changed("out") && x.out == "":
 		return cli.Usage("--out: want a file name")
 	}
-	run, err := cli.ReadRun(cmd, args[0])
+	write, err := cli.UntilInterrupted(cmd.Context(), func() (func(io.Writer) error, error) {
+		return x.prepare(cmd, args[0])
+	})
 	if err != nil {
 		return err
+	}
+	return writeOutput(cmd, x.out, write)
+}
+
+// prepare reads a run, and returns the function that writes it in the chosen format.
+func (x *exportCommand) prepare(cmd *cobra.Command, source string) (func(io.Writer) error, error) {
+	run, err := x.reader.ReadRun(cmd, source)
+	if err != nil {
+		return nil, err
 	} else if run.Timeline.Err != nil {
-		return fmt.Errorf("%s: %w", args[0], run.Timeline.Err)
+		return nil, fmt.Errorf("%s: %w", source, run.Timeline.Err)
 	}
 	run.Timeline = run.Timeline.Unexcused()
 	if stopped := run.Timeline.StoppedHolders(); stopped != nil {
 		cli.WriteLine(cmd.ErrOrStderr(), "note: ", "the test stopped "+strings.Join(stopped, ", ")+
 			" at the end of a lease; in production the work would go on")
 	}
-	write := func(w io.Writer) error { return reports.WriteTable(w, run.Timeline, x.table) }
-	if x.to != "csv" {
-		trace, err := cli.ReadTrace(cmd, args[0], x.trace)
-		if err != nil {
-			return err
-		}
-		p := page.New(run.Timeline, run.Verdicts, nil, trace)
-		write = func(w io.Writer) error {
-			if x.to == "shiviz" {
-				return export.WriteShiViz(w, p)
-			}
-			return export.WritePerfetto(w, export.Run{Timeline: run.Timeline, Page: p, Verdicts: run.Verdicts})
-		}
+	if x.to == "csv" {
+		return func(w io.Writer) error { return reports.WriteTable(w, run.Timeline, x.table) }, nil
 	}
-	if x.out != "" {
-		return disk.ReplaceFile(x.out, write)
+	trace, err := cli.ReadTrace(cmd, source, x.trace)
+	if err != nil {
+		return nil, err
 	}
-	return write(cmd.OutOrStdout())
+	p := page.New(run.Timeline, run.Verdicts, nil, trace)
+	if x.to == "shiviz" {
+		return func(w io.Writer) error { return export.WriteShiViz(w, p) }, nil
+	}
+	return func(w io.Writer) error {
+		return export.WritePerfetto(w, export.Run{Timeline: run.Timeline, Page: p, Verdicts: run.Verdicts})
+	}, nil
 }

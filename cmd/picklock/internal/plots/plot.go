@@ -19,11 +19,13 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/reports/page"
+	"github.com/picklock-dev/picklock/reports/spacetime"
 	"github.com/picklock-dev/picklock/scenarios/table"
 )
 
 // plotCommand is "plot" with its flags.
 type plotCommand struct {
+	reader   cli.HistoryReader
 	kinds    []string
 	locks    []string
 	labels   []string
@@ -55,6 +57,7 @@ It exits 0 if it drew something, and 2 if not.`,
 	flags.StringSliceVar(&p.kinds, "kind", nil, "`kinds` of plots: "+strings.Join(chart.PlotKinds(), ", ")+
 		", or those of a sweep (default all)")
 	flags.StringSliceVar(&p.locks, "impl", nil, "`locks` to draw, with commas (default all)")
+	p.reader.Register(cmd)
 	registerLabels(cmd, &p.labels)
 	p.formulas.register(cmd)
 	flags.String("out", "", "output `directory` (default "+filepath.ToSlash(plotFolder())+")")
@@ -75,6 +78,10 @@ func (p *plotCommand) run(cmd *cobra.Command, args []string) (err error) {
 	}
 	p.locks = table.ExpandFamilies(p.locks)
 	if file := savedSweep(args[0]); file != "" && len(args) == 1 {
+		err = p.reader.RefuseFlags(file)
+		if err != nil {
+			return err
+		}
 		return p.redraw(cmd, file)
 	}
 	for _, flag := range []string{"label", "predicted", "x-axis", "x-scale", "y-scale"} {
@@ -99,17 +106,19 @@ func (p *plotCommand) run(cmd *cobra.Command, args []string) (err error) {
 		return err
 	}
 	if len(samples) == 1 && slices.Contains(p.kinds, "clock") {
-		trace, err := cli.ReadTrace(cmd, files[0], "")
+		samples[0].Page, err = cli.UntilInterrupted(cmd.Context(), func() (*spacetime.Page, error) {
+			return tracedPage(cmd, files[0], samples[0]), nil
+		})
 		if err != nil {
-			cli.WriteLine(cmd.ErrOrStderr(), "note: clocks are drawn from the history: ", err.Error())
-		} else if trace != nil {
-			samples[0].Page = page.New(samples[0].Timeline, nil, nil, trace)
+			return err
 		}
 	}
 	out, drawn := cmd.OutOrStdout(), 0
 	err = writeResult(result, folder, func(d *draft) (err error) {
-		drawn, err = p.figures.draw(out, d, "", p.kinds, func(kind string) (*chart.Figure, error) {
-			return chart.DrawPlot(kind, samples...)
+		drawn, err = cli.UntilInterrupted(cmd.Context(), func() (int, error) {
+			return p.figures.draw(out, d, "", p.kinds, func(kind string) (*chart.Figure, error) {
+				return chart.DrawPlot(kind, samples...)
+			})
 		})
 		return err
 	})
@@ -127,10 +136,8 @@ func (p *plotCommand) run(cmd *cobra.Command, args []string) (err error) {
 func (p *plotCommand) readSamples(cmd *cobra.Command, all []string) (samples []chart.Sample, files []string, _ error) {
 	var locks []string
 	for _, file := range all {
-		sample, err := cli.UntilInterrupted(cmd.Context(), func() (chart.Sample, error) { return readSample(cmd, file) })
-		if cmd.Context().Err() != nil {
-			return nil, nil, cli.Fail(cli.ExitUnknown, "interrupted")
-		} else if err != nil {
+		sample, err := cli.UntilInterrupted(cmd.Context(), func() (chart.Sample, error) { return p.readSample(cmd, file) })
+		if err != nil {
 			return nil, nil, err
 		}
 		lock := cmp.Or(sample.Header.Implementation, "unnamed")
@@ -205,8 +212,8 @@ func findRuns(args []string) ([]string, error) {
 }
 
 // readSample reads and measures a run.
-func readSample(cmd *cobra.Command, source string) (chart.Sample, error) {
-	run, err := cli.ReadRun(cmd, source)
+func (p *plotCommand) readSample(cmd *cobra.Command, source string) (chart.Sample, error) {
+	run, err := p.reader.ReadRun(cmd, source)
 	if err != nil {
 		return chart.Sample{}, err
 	}
@@ -218,4 +225,16 @@ func readSample(cmd *cobra.Command, source string) (chart.Sample, error) {
 		return chart.Sample{}, fmt.Errorf("%s: %w", source, err)
 	}
 	return sample, nil
+}
+
+// tracedPage reads the trace of a run, which has its clocks more precisely than the history; nil if it has none.
+func tracedPage(cmd *cobra.Command, source string, sample chart.Sample) *spacetime.Page {
+	trace, err := cli.ReadTrace(cmd, source, "")
+	if err != nil {
+		cli.WriteLine(cmd.ErrOrStderr(), "note: clocks are drawn from the history: ", err.Error())
+	}
+	if trace == nil {
+		return nil
+	}
+	return page.New(sample.Timeline, nil, nil, trace)
 }

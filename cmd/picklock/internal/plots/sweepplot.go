@@ -192,7 +192,9 @@ func (p *plotCommand) redraw(cmd *cobra.Command, file string) error {
 	}
 	drawn := 0
 	err = writeResult(kind, folder, func(d *draft) (err error) {
-		drawn, err = p.figures.drawSweep(cmd.OutOrStdout(), d, totals, kinds)
+		drawn, err = cli.UntilInterrupted(cmd.Context(), func() (int, error) {
+			return p.figures.drawSweep(cmd.OutOrStdout(), d, totals, kinds)
+		})
 		return err
 	})
 	if err != nil {
