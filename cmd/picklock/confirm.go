@@ -10,7 +10,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"testing"
 	"time"
 
 	"github.com/jonboulle/clockwork"
@@ -85,9 +84,9 @@ func (c *confirmCommand) run(cmd *cobra.Command, name string) error {
 		return err
 	}
 	setup.Exchanges = true
-	played, err := file.Play(new(testing.T), setup)
+	played, err := play(cmd, name, file, setup)
 	if err != nil {
-		return cli.Internal(fmt.Errorf("confirm %s: %w", name, err))
+		return err
 	}
 	if !played.Shows {
 		return fmt.Errorf("%s: the violation no longer occurs: there is nothing to confirm", name)

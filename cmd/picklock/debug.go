@@ -47,7 +47,9 @@ func debugRun(in *source.LockSource, cmd *cobra.Command, name string, step int) 
 		return err
 	}
 	setup.Trace = sim.Full
-	outcome, err := runner.Finish(new(testing.T), setup)
+	outcome, err := cli.UntilInterrupted(cmd.Context(), func() (*runner.Outcome, error) {
+		return runner.Finish(new(testing.T), setup)
+	})
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}

@@ -98,7 +98,8 @@ func (h *huntCommand) exhaust(cmd *cobra.Command, c *campaign.Campaign) error {
 		x.Bound = &h.deviations
 	}
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // a simulation is fastest on one processor
-	r, err := x.Run(ctx)
+	// The search looks at its context only between runs.
+	r, err := cli.UntilSoonAfterInterrupt(cmd.Context(), func() (*exhaustive.Result, error) { return x.Run(ctx) })
 	if p.End(); err != nil {
 		return searchError(cmd, err)
 	}

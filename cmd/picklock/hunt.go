@@ -298,7 +298,13 @@ func writeNotFound(out io.Writer, c *campaign.Campaign, rows []*campaign.Row, ra
 func (h *huntCommand) report(cmd *cobra.Command, c *campaign.Campaign, row *campaign.Row) error {
 	out, catch := cmd.OutOrStdout(), row.Catch
 	place := cli.SeedPlace(row.Scenario.Name, row.Implementation, catch.Seed)
-	found, err := artifact.Reproduce(row, c.Until...)
+	found, err := cli.UntilSoonAfterInterrupt(cmd.Context(), func() (artifact.Finding, error) {
+		return artifact.Reproduce(row, c.Until...)
+	})
+	if err != nil && cmd.Context().Err() != nil {
+		return cli.Fail(cli.ExitViolation, fmt.Sprintf("interrupted before the violation in seed %d of %s was saved",
+			catch.Seed, row.Scenario.Name))
+	}
 	if err != nil && !errors.Is(err, artifact.ErrNotReproduced) {
 		return cli.Internal(fmt.Errorf("seed %d failed, but %w", catch.Seed, err))
 	}

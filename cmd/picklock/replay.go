@@ -91,12 +91,18 @@ func (r *replayCommand) run(cmd *cobra.Command, args []string) error {
 			return cli.Usage("--out: %w", err)
 		}
 	}
+	if r.shrink {
+		return r.shrinkReplay(cmd, name)
+	}
+	return cli.DoUntilInterrupted(cmd.Context(), func() error { return r.replayUnchanged(out, name) })
+}
+
+// replayUnchanged does all but shrinking, which saves what it has after an interrupt.
+func (r *replayCommand) replayUnchanged(out io.Writer, name string) error {
 	text, _ := textfile.Read(name, textfile.MaxReplay) // whoever reads it next says what is wrong
 	switch script := search.IsScript(text); {
 	case r.against != "":
 		return compareRuns(r.in, out, name, r.against)
-	case r.shrink:
-		return r.shrinkReplay(cmd, name)
 	case script && r.transport != "":
 		return cli.Usage("--transport: a script has its own, write transport=%s into its run", r.transport)
 	case script:
@@ -282,4 +288,15 @@ func (r *replayCommand) writeSameness(
 	for _, caveat := range file.Caveats {
 		cli.WriteLine(out, "note: ", caveat)
 	}
+}
+
+// play runs a replay file until the command is interrupted.
+func play(cmd *cobra.Command, name string, file *search.Replay, setup runner.Setup) (*search.Played, error) {
+	return cli.UntilInterrupted(cmd.Context(), func() (*search.Played, error) {
+		played, err := file.Play(new(testing.T), setup)
+		if err != nil {
+			return nil, cli.Internal(fmt.Errorf("%s %s: %w", cmd.Name(), name, err))
+		}
+		return played, nil
+	})
 }

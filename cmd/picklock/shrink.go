@@ -61,9 +61,9 @@ func (r *replayCommand) shrinkReplay(cmd *cobra.Command, name string) error {
 	if err != nil {
 		return err
 	}
-	played, err := file.Play(new(testing.T), setup)
+	played, err := play(cmd, name, file, setup)
 	if err != nil {
-		return cli.Internal(fmt.Errorf("replay %s: %w", name, err))
+		return err
 	}
 	shrink := &search.Shrink{Setup: setup, Wanted: file.Wanted}
 	if played.OtherPattern || played.Shows && file.Property == "" {
