@@ -77,6 +77,7 @@ func scalingCases() []scalingCase {
 	keys := func(n int) drawnHistory { return drawnHistory{clients: 5, keys: n, holds: 4 * n} }
 	lasting := func(n int) drawnHistory { return drawnHistory{clients: 5, keys: 1, holds: n} }
 	queue := func(n int) drawnHistory { return drawnHistory{clients: n, keys: 1, holds: 2 * n, overlaps: true} }
+	plainQueue := func(n int) drawnHistory { return drawnHistory{clients: n, keys: 1, holds: n} }
 	unreleased := func(n int) drawnHistory { return drawnHistory{clients: n, keys: 1, holds: n, neverReleases: true} }
 	return []scalingCase{
 		{name: "run/clients", usual: 16, command: run + "1", scenario: crowded},
@@ -105,9 +106,11 @@ func scalingCases() []scalingCase {
 		{name: "check/time", usual: 5000, command: "check h.edn", history: lasting},
 		{name: "check/time-lease", usual: 2000, command: "check h.edn --lease 1s", history: lasting},
 		{name: "check/clients", usual: 100, command: "check h.edn", history: queue, status: 1},
+		{name: "check/queue-lease", usual: 500, command: "check h.edn --lease SIZEms", history: plainQueue},
 		{name: "check/unreleased", usual: 4000, command: "check h.edn", history: unreleased, status: 1},
 		{name: "check/unreleased-lease", usual: 4000, command: "check h.edn --lease 1s", history: unreleased, status: 1},
 		{name: "convert/time", usual: 5000, command: "convert h.edn --out h.jsonl", history: lasting},
+		{name: "export/keys", usual: 1000, command: "export h.edn --out h.json", history: keys},
 	}
 }
 
