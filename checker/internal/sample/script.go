@@ -1,4 +1,4 @@
-// Package sample makes histories for the tests of the checker.
+// Package sample makes histories for the tests of the checker and its packages.
 package sample
 
 import (

@@ -1,16 +1,17 @@
-package checker
+package jobs_test
 
 import (
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
 // The history is as 136acdfb recorded it: it has neither call IDs nor lock keys.
 func TestUnknownLockKeyGoesByItsTTL(t *testing.T) {
 	const ms = time.Millisecond
-	for ttl, want := range map[time.Duration]Result{920 * ms: Violated, 850 * ms: Holds} {
+	for ttl, want := range map[time.Duration]checker.Result{920 * ms: checker.Violated, 850 * ms: checker.Holds} {
 		write := func(node string, call int64, k history.KeyState) history.Event {
 			return history.Event{
 				Process: history.ProcessServer, Node: node, Type: history.Info, F: history.Request, Command: "EVAL", Call: call,
@@ -33,11 +34,12 @@ func TestUnknownLockKeyGoesByItsTTL(t *testing.T) {
 		for i := range h.Events {
 			h.Events[i].Index = int64(i + 1)
 		}
-		if got := Check(h, Options{Properties: []Property{ReleaseByOwner}})[0]; got.Result != want {
+		got := checker.Check(h, checker.Options{Properties: []checker.Property{checker.ReleaseByOwner}})[0]
+		if got.Result != want {
 			t.Errorf("with a TTL of %v: %v, want %v", ttl, got, want)
 		}
 		if h.Events[0].CallID != 0 {
-			t.Error("the caller's history was changed")
+			t.Errorf("with a TTL of %v: the caller's history got the call ID %d, want it unchanged", ttl, h.Events[0].CallID)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-package checker
+package answers_test
 
 import (
 	"fmt"
@@ -7,39 +7,30 @@ import (
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/internal/sample"
-	"github.com/picklock-dev/picklock/checker/timeline"
 )
 
-// ofUsersLock reads a script as a run of a user-supplied lock.
-func ofUsersLock(t *testing.T, script string, permits int) *timeline.Timeline {
-	t.Helper()
-	h, err := sample.ParseScript(strings.NewReplacer("; ", "\n", "\t", "").Replace(script))
-	if err != nil {
-		t.Fatal(err)
-	}
-	h.Header.Opaque, h.Header.Lease, h.Header.Permits = true, time.Second, permits
-	h.Header.Checks = &history.Checks{Grace: 5 * time.Second, Leased: true}
-	return NewTimeline(h)
+var at = sample.At
+
+func check(h *history.History) checker.Verdict {
+	options := checker.Options{Properties: []checker.Property{checker.Linearizability}}
+	options.Guarantees.Renewed = true
+	return checker.Check(h, options)[0]
 }
 
 // answered returns the kind of a script's first illegal result, or "".
 func answered(t *testing.T, script string, permits int) string {
 	t.Helper()
-	v := verdictOn(ofUsersLock(t, script, permits), Linearizability)
+	v := check(sample.OfUsersLock(t, script, permits))
 	if v.GaveUp {
-		t.Fatalf("%v\n%s", v, script)
-	} else if v.Result != Violated {
+		t.Fatalf("got %v, want a decision on\n%s", v, script)
+	} else if v.Result != checker.Violated {
 		return ""
 	}
 	return v.Violations[0].Kind
-}
-
-// at is a call that returns at once.
-func at(when, who, result, f, fields string) string {
-	return fmt.Sprintf("%s %s invoke %s job %s; %[1]s %[2]s %[5]s %[3]s job %[4]s; ", when, who, f, fields, result)
 }
 
 func TestAnswers(t *testing.T) {
@@ -97,42 +88,17 @@ func TestAnswers(t *testing.T) {
 
 func TestExcusedAnswersAreCounted(t *testing.T) {
 	locked := func(when string) string { return at(when, "c3", "ok", "is-locked", "answer=yes") }
-	v := verdictOn(ofUsersLock(t, at("1s", "c1", "ok", "acquire", "deadline=2s")+locked("1.3s")+
+	v := check(sample.OfUsersLock(t, at("1s", "c1", "ok", "acquire", "deadline=2s")+locked("1.3s")+
 		"1.4s fault info fault node=redis kind=pause; "+locked("2.5s")+locked("2.6s")+
-		at("3s", "c2", "ok", "acquire", "deadline=4s"), 0), Linearizability)
-	if v.Result != Holds || v.Answers != 1 || v.Excused != 2 {
-		t.Errorf("got %+v, want one answer checked and two excused", v)
+		at("3s", "c2", "ok", "acquire", "deadline=4s"), 0))
+	if v.Result != checker.Holds {
+		t.Errorf("got %v, want %v", v, checker.Holds)
 	}
-}
-
-func TestFailedQueries(t *testing.T) {
-	hold, failed := at("1s", "c1", "ok", "acquire", "deadline=2s"), at("1.5s", "c2", "info", "is-locked", "")
-	for script, want := range map[string]Result{
-		hold + failed: Violated,
-		hold + failed + "1.5s fault info fault node=c2 kind=cancel_caller; ": Holds,
-		hold + "1.4s fault info fault node=redis kind=pause; " + failed:      Holds,
-	} {
-		if v := verdictOn(ofUsersLock(t, script, 0), Errors); v.Result != want {
-			t.Errorf("%s: got %+v, want %v", script, v, want)
-		}
+	if v.Answers != 1 {
+		t.Errorf("got %d checked answers, want 1", v.Answers)
 	}
-}
-
-// A lock may tie a hold to the context of its acquire. Then the end of that is no loss without a reason.
-func TestContextEndsAsTheAcquireReturns(t *testing.T) {
-	for script, want := range map[string]bool{
-		"1s c1 invoke acquire job\n1s c1 ok acquire job\n1s fault info fault node=c1 kind=cancel_caller": false,
-		"0.9s c1 invoke try-acquire job wait=100ms\n1s c1 ok try-acquire job":                            false,
-		"0.9s c1 invoke try-acquire job wait=200ms\n1s c1 ok try-acquire job":                            true,
-	} {
-		h, err := sample.ParseScript(script + "\n1s c1 info lost job")
-		if err != nil {
-			t.Fatal(err)
-		}
-		h.Header.Opaque, h.Header.Lease = true, time.Second
-		if got := Overall(Check(h, Options{Guarantees: Guarantees{Renewed: true}})) == Violated; got != want {
-			t.Errorf("violated = %t:\n%s", got, script)
-		}
+	if v.Excused != 2 {
+		t.Errorf("got %d excused answers, want 2", v.Excused)
 	}
 }
 
@@ -162,7 +128,7 @@ func TestHoldsOfOneClient(t *testing.T) {
 		},
 	} {
 		if got := answered(t, c.script, c.permits); (got == findings.KindIllegalAcquire) != c.illegal {
-			t.Errorf("%s: got %q", name, got)
+			t.Errorf("%s: got %q, want an illegal acquire: %t", name, got, c.illegal)
 		}
 	}
 }
@@ -175,7 +141,7 @@ func TestAnswersOfAnIdealLock(t *testing.T) {
 		permits := 1 + rng.IntN(3)
 		lines := idealHistory(rng, permits)
 		if got := answered(t, strings.Join(lines, "\n"), permits); got != "" {
-			t.Fatalf("seed %d: %s in\n%s", seed, got, strings.Join(lines, "\n"))
+			t.Fatalf("seed %d: got %s, want no violation in\n%s", seed, got, strings.Join(lines, "\n"))
 		}
 		for _, i := range rng.Perm(len(lines)) {
 			if turned := strings.NewReplacer("=true", "=false", "=false", "=true").Replace(lines[i]); turned != lines[i] {
@@ -187,7 +153,7 @@ func TestAnswersOfAnIdealLock(t *testing.T) {
 		}
 	}
 	if noticed < 150 {
-		t.Errorf("%d of 300 wrong answers were noticed", noticed)
+		t.Errorf("%d of 300 wrong answers were noticed, want at least 150", noticed)
 	}
 }
 

@@ -1,14 +1,15 @@
-package checker
+package jobs_test
 
 import (
 	"testing"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
 // An outage resets the connections to a server, which can fail a later write of data. The time server keeps none.
 func TestOnlyAnOutageOfTheDataServerExcusesAnInvariant(t *testing.T) {
-	for machine, want := range map[string]Result{"redis": Unknown, "timeserver": Violated} {
+	for machine, want := range map[string]checker.Result{"redis": checker.Unknown, "timeserver": checker.Violated} {
 		h := &history.History{
 			Header: history.Header{
 				Opaque: true, Job: &history.Job{Invariant: true}, LockKeys: []string{"lock"},
@@ -32,8 +33,12 @@ func TestOnlyAnOutageOfTheDataServerExcusesAnInvariant(t *testing.T) {
 		for i := range h.Events {
 			h.Events[i].Index = int64(i + 1)
 		}
-		if got := Check(h, Options{Properties: []Property{Invariant}})[0]; got.Result != want || got.GaveUp {
+		got := checker.Check(h, checker.Options{Properties: []checker.Property{checker.Invariant}})[0]
+		if got.Result != want {
 			t.Errorf("after an outage of %s: %v, want %v", machine, got, want)
+		}
+		if got.GaveUp {
+			t.Errorf("after an outage of %s: %v, want a check that does not give up", machine, got)
 		}
 	}
 }

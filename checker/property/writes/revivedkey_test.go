@@ -1,10 +1,11 @@
-package checker
+package writes_test
 
 import (
 	"slices"
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/history"
 )
@@ -63,10 +64,15 @@ func TestRevivedKey(t *testing.T) {
 	} {
 		h := revivalHistory()
 		test.change(h.Events)
-		verdict := Check(h, Options{Properties: []Property{LostWakeUp}})[0]
-		found := slices.ContainsFunc(verdict.Violations, func(v Violation) bool { return v.Kind == findings.KindOrphan })
-		if found != test.want || verdict.GaveUp {
-			t.Errorf("%s: %v", name, verdict)
+		verdict := checker.Check(h, checker.Options{Properties: []checker.Property{checker.LostWakeUp}})[0]
+		found := slices.ContainsFunc(verdict.Violations, func(v checker.Violation) bool {
+			return v.Kind == findings.KindOrphan
+		})
+		if verdict.GaveUp {
+			t.Errorf("%s: got %v, want a decision", name, verdict)
+		}
+		if found != test.want {
+			t.Errorf("%s: got %v, want an orphan: %t", name, verdict, test.want)
 		}
 	}
 }

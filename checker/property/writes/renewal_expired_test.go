@@ -1,10 +1,11 @@
-package checker
+package writes_test
 
 import (
 	"slices"
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
@@ -16,14 +17,18 @@ func TestRenewalOfHoldGrantedExpired(t *testing.T) {
 		{Index: 3, Time: 20, Node: "c1", Type: history.OK, F: history.Acquire, Key: "job", Deadline: 1, Count: 1},
 		{Index: 4, Time: 30, Node: "c1", Type: history.Invoke, F: history.Release, Key: "job"},
 	}
-	check := func(events []history.Event) Verdict {
-		return Check(&history.History{Header: history.Header{Lease: time.Second}, Events: events},
-			Options{Properties: []Property{Renewal}, Guarantees: Guarantees{Leased: true, Renewed: true}})[0]
+	check := func(events []history.Event) checker.Verdict {
+		return checker.Check(&history.History{Header: history.Header{Lease: time.Second}, Events: events},
+			renewalOnly(checker.Guarantees{Leased: true, Renewed: true}))[0]
 	}
-	if v := check(events); v.Result == Violated {
-		t.Errorf("after a fault: %v", v)
+	if v := check(events); v.Result == checker.Violated {
+		t.Errorf("after a fault: got %v, want no violation", v)
 	}
-	if v := check(slices.Delete(events, 1, 2)); v.Result != Violated || v.Violations[0].To < v.Violations[0].From {
-		t.Errorf("without a fault: %v, %+v", v, v.Violations)
+	v := check(slices.Delete(events, 1, 2))
+	if v.Result != checker.Violated {
+		t.Fatalf("without a fault: got %v, want a violation", v)
+	}
+	if x := v.Violations[0]; x.To < x.From {
+		t.Errorf("without a fault: the violation ends at %v, want %v or later", x.To, x.From)
 	}
 }

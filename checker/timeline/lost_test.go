@@ -1,15 +1,18 @@
-package checker
+package timeline_test
 
 import (
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/internal/sample"
 )
 
+var renewed = checker.Guarantees{Renewed: true}
+
 func TestHoldThatIsLostOnReturnIsEmpty(t *testing.T) {
-	for after, want := range map[time.Duration]Result{0: Holds, time.Millisecond: Violated} {
+	for after, want := range map[time.Duration]checker.Result{0: checker.Holds, time.Millisecond: checker.Violated} {
 		h := &history.History{Header: history.Header{Lock: "job", Resource: "store"}}
 		add := func(at time.Duration, process int, how history.Type, f, key string) {
 			h.Events = append(h.Events, history.Event{
@@ -27,7 +30,8 @@ func TestHoldThatIsLostOnReturnIsEmpty(t *testing.T) {
 		call(3*time.Second, 1, history.Acquire)
 		add(3*time.Second+after, 1, history.Info, history.Lost, "job")
 		add(4*time.Second, 0, history.Info, history.Applied, "store")
-		for _, v := range Check(h, Options{Properties: []Property{MutualExclusion, Resource}}) {
+		properties := []checker.Property{checker.MutualExclusion, checker.Resource}
+		for _, v := range checker.Check(h, checker.Options{Properties: properties}) {
 			if v.Result != want {
 				t.Errorf("lost after %v: %v, want %s", after, v, want)
 			}
@@ -48,8 +52,9 @@ func TestFailedExtendIsNoLossOnReturn(t *testing.T) {
 		t.Fatal(err)
 	}
 	h.Header = history.Header{Lease: 10 * time.Second, Opaque: true}
-	if v := verdictOn(NewTimeline(h), Errors); v.Result == Violated {
-		t.Error(v)
+	v := checker.Check(h, checker.Options{Properties: []checker.Property{checker.Errors}, Guarantees: renewed})[0]
+	if v.Result == checker.Violated {
+		t.Errorf("got %v, want no violation", v)
 	}
 }
 
@@ -69,7 +74,8 @@ func TestWriteBeforeLossInOneInstant(t *testing.T) {
 		t.Fatal(err)
 	}
 	h.Header = history.Header{Lock: "job", Resource: "store", Opaque: true}
-	if v := verdictOn(NewTimeline(h), Resource); v.Result != Holds {
-		t.Error(v)
+	v := checker.Check(h, checker.Options{Properties: []checker.Property{checker.Resource}, Guarantees: renewed})[0]
+	if v.Result != checker.Holds {
+		t.Errorf("got %v, want %v", v, checker.Holds)
 	}
 }
