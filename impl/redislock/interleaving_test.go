@@ -22,6 +22,7 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
+	"github.com/picklock-dev/picklock/internal/dev/stepped"
 )
 
 // TestInterleavings plays scripts in which every message between a handle and a server moves only when the script
@@ -81,17 +82,15 @@ type play struct {
 
 // player is one handle and its messages.
 type player struct {
+	*stepped.Caller
 	name    string
 	lock    impl.Lock
 	clock   *steppedClock
-	mutex   sync.Mutex
-	inbox   []*message // just sent, in no order yet
+	inbox   stepped.Inbox[*message]
 	waiting []*message // not executed yet
 	kept    []*message // executed, not answered
+	mutex   sync.Mutex // guards ears
 	ears    []*ear     // subscriptions, in their order
-	calling string
-	cancel  context.CancelFunc
-	result  chan string
 }
 
 // message is one request and, later, its answer.
@@ -119,8 +118,8 @@ func newPlay(t *testing.T) *play {
 
 func (p *play) close() {
 	for _, pl := range p.order {
-		if pl.cancel != nil {
-			pl.cancel()
+		if pl.Cancel != nil {
+			pl.Cancel()
 		}
 	}
 	// Whatever still waits is refused, and who asks again is ended: an ablation may go on for ever.
@@ -182,7 +181,7 @@ func (p *play) do(command string, args []string) error {
 	}
 	switch command {
 	case "call":
-		return p.call(pl, args[1:])
+		return pl.Call(args[1:])
 	case "run":
 		return p.step(pl, 1000, "")
 	case "step":
@@ -197,7 +196,7 @@ func (p *play) do(command string, args []string) error {
 	case "hear", "miss", "break":
 		return p.listen(pl, command)
 	case "cancel":
-		pl.cancel()
+		pl.Cancel()
 		return nil
 	case "wall":
 		d, err := time.ParseDuration(args[1])
@@ -238,7 +237,7 @@ func (p *play) create(name, entryName string, options []string) error {
 	if err != nil {
 		return err
 	}
-	pl := &player{name: name, clock: &steppedClock{FakeClock: p.clock}, result: make(chan string, 1)}
+	pl := &player{name: name, clock: &steppedClock{FakeClock: p.clock}}
 	settings := impl.Settings{
 		Name: "job", Lease: 10 * time.Second, Knobs: map[string]string{},
 		Owner: impl.Owner{Machine: name, Process: 1, Thread: 1},
@@ -265,6 +264,7 @@ func (p *play) create(name, entryName string, options []string) error {
 	if published, ok := pl.lock.(*GetSet); ok {
 		published.time = one
 	}
+	pl.Caller = stepped.NewCaller(name, pl.lock, pl.clock, &p.output)
 	p.players[name] = pl
 	p.order = append(p.order, pl)
 	return p.load(pl.lock)
@@ -325,97 +325,17 @@ func (p *play) load(lock impl.Lock) error {
 	return nil
 }
 
-func (p *play) call(pl *player, args []string) error {
-	if pl.calling != "" {
-		return fmt.Errorf("%s is still in %s", pl.name, pl.calling)
-	}
-	what := args[0]
-	if what == "state" {
-		fmt.Fprintf(&p.output, "%s: %s\n", pl.name, state(pl))
-		return nil
-	}
-	var wait time.Duration
-	if what == "try-for" {
-		var err error
-		if wait, err = time.ParseDuration(args[1]); err != nil {
-			return err
-		}
-	}
-	ctx, cancel := context.WithCancel(context.Background())
-	pl.calling, pl.cancel = strings.Join(args, " "), cancel
-	go func() {
-		defer cancel()
-		pl.result <- perform(ctx, pl.lock, what, wait)
-	}()
-	return nil
-}
-
-func perform(ctx context.Context, lock impl.Lock, what string, wait time.Duration) string {
-	var yes bool
-	var err error
-	switch what {
-	case "lock":
-		err = lock.Lock(ctx)
-		yes = err == nil
-	case "try":
-		yes, err = lock.TryLock(ctx)
-	case "try-for":
-		yes, err = lock.TryLockFor(ctx, wait)
-	case "unlock":
-		err = lock.Unlock(ctx)
-		yes = err == nil
-	case "held":
-		yes, err = lock.(*GetSet).Held(ctx)
-	case "locked":
-		yes, err = lock.(*GetSet).IsLocked(ctx)
-	default:
-		err = fmt.Errorf("no such call: %s", what)
-	}
-	if err != nil {
-		return fmt.Sprintf("%v, %v", yes, err)
-	}
-	return strconv.FormatBool(yes)
-}
-
-// state renders what a handle says without asking anybody.
-func state(pl *player) string {
-	leased, ok := pl.lock.(impl.Leased)
-	if !ok {
-		return "says nothing"
-	}
-	deadline := leased.Deadline()
-	if deadline.IsZero() {
-		return "holds nothing"
-	}
-	lost := false
-	select {
-	case <-pl.lock.(impl.LossNotifier).Lost():
-		lost = true
-	default:
-	}
-	token := ""
-	if fenced, ok := pl.lock.(impl.Fenced); ok {
-		token = fmt.Sprintf("token %d, ", fenced.Token())
-	}
-	return fmt.Sprintf("%s%v left, lost %v", token, pl.clock.Until(deadline), lost)
-}
-
-// pending waits until nobody can move and returns what waits to be executed. Goroutines that were woken by the same
-// instant have sent in any order; here it becomes one.
+// pending returns what waits to be executed, once nobody can move.
 func (pl *player) pending() []*message {
-	synctest.Wait()
-	pl.mutex.Lock()
-	defer pl.mutex.Unlock()
-	slices.SortStableFunc(pl.inbox, func(a, b *message) int { return strings.Compare(a.text, b.text) })
-	pl.waiting = append(pl.waiting, pl.inbox...)
-	pl.inbox = nil
+	pl.waiting = append(pl.waiting, pl.inbox.Take(func(m *message) string { return m.text })...)
 	return pl.waiting
 }
 
 func (p *play) step(pl *player, n int, server string) error {
 	for range n {
 		waiting := pl.pending()
-		if p.collect(pl); len(waiting) == 0 {
+		pl.Collect()
+		if len(waiting) == 0 {
 			break
 		}
 		if err := p.deliver(pl, "answer now", server); err != nil {
@@ -483,22 +403,13 @@ func (p *play) render(m *message) string {
 func (p *play) report() {
 	for _, pl := range p.order {
 		waiting := pl.pending()
-		p.collect(pl)
+		pl.Collect()
 		for _, m := range waiting {
 			fmt.Fprintf(&p.output, "%s> %s\n", pl.name, m.text)
 		}
 		for _, text := range pl.heard() {
 			fmt.Fprintf(&p.output, "%s< %s\n", pl.name, text)
 		}
-	}
-}
-
-func (p *play) collect(pl *player) {
-	select {
-	case result := <-pl.result:
-		fmt.Fprintf(&p.output, "%s: %s = %s\n", pl.name, pl.calling, result)
-		pl.calling = ""
-	default:
 	}
 }
 
@@ -548,9 +459,7 @@ func (g gate) send(ctx context.Context, text string, execute func() (any, error)
 		runtime.Goexit()
 	}
 	m := &message{server: g.server.name, text: text, execute: execute, arrived: make(chan struct{})}
-	g.pl.mutex.Lock()
-	g.pl.inbox = append(g.pl.inbox, m)
-	g.pl.mutex.Unlock()
+	g.pl.inbox.Add(m)
 	select {
 	case <-m.arrived:
 		return m.reply, m.err

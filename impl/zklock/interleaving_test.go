@@ -3,7 +3,6 @@ package zklock
 import (
 	"fmt"
 	"strconv"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -88,9 +87,9 @@ func (p *play) do(command string, args []string) error {
 	}
 	switch command {
 	case "call":
-		return p.call(pl, args[1:])
+		return pl.Call(args[1:])
 	case "cancel":
-		pl.cancel()
+		pl.Cancel()
 		return nil
 	case "run":
 		return p.step(pl, 1000)
@@ -171,7 +170,8 @@ func (l *link) move(command string) error {
 func (p *play) step(pl *player, n int) error {
 	for range n {
 		waiting := pl.link.pending()
-		if p.collect(pl); len(waiting) == 0 {
+		pl.Collect()
+		if len(waiting) == 0 {
 			break
 		}
 		if _, err := pl.link.execute(); err != nil {
@@ -190,7 +190,7 @@ func (p *play) step(pl *player, n int) error {
 // report prints what returned, what the locks logged, and what waits.
 func (p *play) report() {
 	for _, pl := range p.order {
-		p.collect(pl)
+		pl.Collect()
 	}
 	for _, l := range p.links {
 		for _, m := range l.pending() {
@@ -203,14 +203,5 @@ func (p *play) report() {
 				fmt.Fprintf(&p.output, "%s< answer to %s\n", l.name, i.answer.text)
 			}
 		}
-	}
-}
-
-func (p *play) collect(pl *player) {
-	select {
-	case result := <-pl.result:
-		fmt.Fprintf(&p.output, "%s: %s = %s\n", pl.name, pl.calling, strings.ReplaceAll(result, "\n", " "))
-		pl.calling = ""
-	default:
 	}
 }

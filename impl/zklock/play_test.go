@@ -1,16 +1,13 @@
 package zklock
 
 import (
-	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"maps"
 	"runtime"
 	"slices"
-	"strconv"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -20,6 +17,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/dev/stepped"
 )
 
 const playLease = 10 * time.Second
@@ -45,8 +43,7 @@ type link struct {
 	cut      bool        // requests wait, nothing is heard of it
 	down     atomic.Bool // the client knows that there is no connection
 	states   chan zk.Event
-	mutex    sync.Mutex
-	inbox    []*message           // just sent, in no order yet
+	inbox    stepped.Inbox[*message]
 	watchers map[string][]watcher // by path
 	waiting  []*message           // not executed yet
 	way      []item               // on the way to the client
@@ -75,12 +72,10 @@ type item struct {
 
 // player is one handle on a link.
 type player struct {
-	name    string
-	lock    impl.Lock
-	link    *link
-	calling string
-	cancel  context.CancelFunc
-	result  chan string
+	*stepped.Caller
+	name string
+	lock impl.Lock
+	link *link
 }
 
 var playBegin = time.UnixMilli(100_000)
@@ -92,8 +87,8 @@ func newPlay(t *testing.T) *play {
 // close ends whatever goes on: contexts end, requests fail, connections are closed.
 func (p *play) close() {
 	for _, pl := range p.order {
-		if pl.cancel != nil {
-			pl.cancel()
+		if pl.Cancel != nil {
+			pl.Cancel()
 		}
 	}
 	p.over.Store(true)
@@ -264,22 +259,14 @@ func (l *link) send(m *message, execute func(session int64)) error {
 		runtime.Goexit()
 	}
 	m.execute, m.arrived = execute, make(chan struct{})
-	l.mutex.Lock()
-	l.inbox = append(l.inbox, m)
-	l.mutex.Unlock()
+	l.inbox.Add(m)
 	<-m.arrived
 	return m.err
 }
 
-// pending waits until nobody can move and returns what waits to be executed. Goroutines that were woken by the same
-// instant have sent in any order; here it becomes one.
+// pending returns what waits to be executed, once nobody can move.
 func (l *link) pending() []*message {
-	synctest.Wait()
-	l.mutex.Lock()
-	defer l.mutex.Unlock()
-	slices.SortStableFunc(l.inbox, func(a, b *message) int { return strings.Compare(a.text, b.text) })
-	l.waiting = append(l.waiting, l.inbox...)
-	l.inbox = nil
+	l.waiting = append(l.waiting, l.inbox.Take(func(m *message) string { return m.text })...)
 	return l.waiting
 }
 
@@ -466,7 +453,7 @@ func (p *play) create(name, entryName string, options []string) error {
 		settings.Knobs[knob] = value
 	}
 	l := p.newLink(name)
-	pl := &player{name: name, link: l, result: make(chan string, 1)}
+	pl := &player{name: name, link: l}
 	pl.lock, err = entry.New(impl.Environment{
 		Clock: p.clock, ZooKeeper: l, SessionEvents: l.states,
 		Random: &counter{next: uint64(len(p.links)) << 8}, Go: func(f func()) { go f() },
@@ -474,6 +461,7 @@ func (p *play) create(name, entryName string, options []string) error {
 	if err != nil {
 		return err
 	}
+	pl.Caller = stepped.NewCaller(name, pl.lock, p.clock, &p.output)
 	p.players[name] = pl
 	p.order = append(p.order, pl)
 	return nil
@@ -485,86 +473,15 @@ func (p *play) share(name, other string) error {
 	if of == nil {
 		return errUnknown
 	}
-	pl := &player{name: name, link: of.link, result: make(chan string, 1)}
+	pl := &player{name: name, link: of.link}
 	pl.lock = of.lock.(impl.Shared).For(impl.Owner{Machine: name, Process: 1, Thread: 2})
+	pl.Caller = stepped.NewCaller(name, pl.lock, p.clock, &p.output)
 	p.players[name] = pl
 	p.order = append(p.order, pl)
 	return nil
 }
 
 var errUnknown = errors.New("no such player")
-
-// call begins a call of a player.
-func (p *play) call(pl *player, args []string) error {
-	if pl.calling != "" {
-		return fmt.Errorf("%s is still in %s", pl.name, pl.calling)
-	}
-	what := args[0]
-	if what == "state" {
-		fmt.Fprintf(&p.output, "%s: %s\n", pl.name, p.state(pl))
-		return nil
-	}
-	var wait time.Duration
-	if what == "try-for" {
-		var err error
-		if wait, err = time.ParseDuration(args[1]); err != nil {
-			return err
-		}
-	}
-	ctx, cancel := context.WithCancel(context.Background())
-	pl.calling, pl.cancel = strings.Join(args, " "), cancel
-	go func() {
-		defer cancel()
-		pl.result <- perform(ctx, pl.lock, what, wait)
-	}()
-	return nil
-}
-
-func perform(ctx context.Context, lock impl.Lock, what string, wait time.Duration) string {
-	var yes bool
-	var err error
-	switch what {
-	case "lock":
-		err = lock.Lock(ctx)
-		yes = err == nil
-	case "try":
-		yes, err = lock.TryLock(ctx)
-	case "try-for":
-		yes, err = lock.TryLockFor(ctx, wait)
-	case "unlock":
-		err = lock.Unlock(ctx)
-		yes = err == nil
-	default:
-		err = fmt.Errorf("no such call: %s", what)
-	}
-	if err != nil {
-		return fmt.Sprintf("%v, %v", yes, err)
-	}
-	return strconv.FormatBool(yes)
-}
-
-// state renders what a handle says without asking anybody.
-func (p *play) state(pl *player) string {
-	leased, ok := pl.lock.(impl.Leased)
-	if !ok {
-		return "says nothing"
-	}
-	deadline := leased.Deadline()
-	if deadline.IsZero() {
-		return "holds nothing"
-	}
-	token := pl.lock.(impl.Fenced).Token()
-	return fmt.Sprintf("token %d, %v left, lost %v", token, p.clock.Until(deadline), isLost(pl.lock))
-}
-
-func isLost(lock impl.Lock) bool {
-	select {
-	case <-lock.(impl.LossNotifier).Lost():
-		return true
-	default:
-		return false
-	}
-}
 
 // counter gives ids 101, 102 and so on to the first player, 201 to the second.
 type counter struct{ next uint64 }

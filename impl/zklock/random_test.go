@@ -15,6 +15,7 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/internal/dev/stepped"
 )
 
 // TestRandomInterleavings plays scripts drawn from seeds: three owners lock, enter again and unlock while messages are
@@ -144,8 +145,8 @@ func (r *randomPlay) turn(c *caller) {
 		l.disconnect()
 	case l.down.Load() && draw < 16:
 		l.reconnect()
-	case draw == 7 && c.what != "" && c.cancel != nil:
-		c.cancel()
+	case draw == 7 && c.what != "" && c.Cancel != nil:
+		c.Cancel()
 	case l.down.Load() || l.cut && draw < 30:
 	case len(l.way) > 0 && draw < 28:
 		l.arrive()
@@ -167,7 +168,7 @@ func (r *randomPlay) turn(c *caller) {
 // of.
 func (r *randomPlay) call(c *caller) {
 	ctx, quit := context.WithCancel(context.Background())
-	c.cancel = quit
+	c.Cancel = quit
 	lock, unlock := c.lock, c.repeat || c.levels > 0 && r.random.IntN(2) == 0
 	kind, wait := r.random.IntN(4), time.Duration(r.random.Int64N(int64(3*time.Second)))
 	if r.holds(c) {
@@ -219,7 +220,7 @@ func (r *randomPlay) settle() {
 		if r.inside(c) {
 			inside = append(inside, fmt.Sprintf("%s with token %d", c.name, c.lock.(impl.Fenced).Token()))
 		}
-		if r.holds(c) && c.left() <= 0 && !isLost(c.lock) && c.what != "unlock" && !c.repeat {
+		if r.holds(c) && c.left() <= 0 && !stepped.IsLost(c.lock) && c.what != "unlock" && !c.repeat {
 			r.breaks("%s is past its deadline and not told", c.name)
 		}
 	}
@@ -236,7 +237,7 @@ func (c *caller) left() time.Duration {
 // inside reports whether a caller works under the lock: it has not begun its last unlock, and its deadline is ahead.
 func (r *randomPlay) inside(c *caller) bool {
 	leaving := c.levels == 1 && (c.what == "unlock" || c.repeat)
-	return c.levels > 0 && !leaving && (!r.holds(c) || c.left() > 0 && !isLost(c.lock))
+	return c.levels > 0 && !leaving && (!r.holds(c) || c.left() > 0 && !stepped.IsLost(c.lock))
 }
 
 // returned takes note of what a call came to.
@@ -277,7 +278,7 @@ func (r *randomPlay) finish(entryName string) {
 			r.settle()
 			if c.what == "" && c.levels > 0 {
 				ctx, quit := context.WithCancel(context.Background())
-				c.what, c.cancel = "unlock", quit
+				c.what, c.Cancel = "unlock", quit
 				go func() { c.result <- c.lock.Unlock(ctx) }()
 				r.settle()
 			}
@@ -289,7 +290,7 @@ func (r *randomPlay) finish(entryName string) {
 	newcomer := r.players["D"]
 	got := make(chan bool, 1)
 	ctx, quit := context.WithCancel(context.Background())
-	newcomer.cancel = quit
+	newcomer.Cancel = quit
 	go func() {
 		held, _ := newcomer.lock.TryLock(ctx)
 		got <- held
