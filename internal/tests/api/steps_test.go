@@ -49,18 +49,28 @@ func TestStepsHitTheWindowAtEveryLease(t *testing.T) {
 	long.ForChange(t)
 	for _, lease := range []time.Duration{100 * time.Millisecond, 10 * time.Minute, 7 * 24 * time.Hour} {
 		for _, repaired := range []bool{false, true} {
+			job, want := "the broken job", "violated"
+			if repaired {
+				job, want = "the repaired twin", "passed"
+			}
 			rows, err := getThenSet(t, lease, repaired).Run(t.Context())
 			if err != nil {
-				t.Fatal(err)
+				t.Fatalf("%s with a lease of %v: %v", job, lease, err)
 			}
 			results := map[string]string{}
 			for _, c := range rows[0].Cases {
-				if results[c.Name] = c.Result(); repaired && c.Result() != "passed" {
-					t.Errorf("with a lease of %v, the twin's %s is %s", lease, c.Name, c.Result())
+				results[c.Name] = c.Result()
+				if repaired && c.Result() != want {
+					t.Errorf("%s with a lease of %v: %s is %q, want %q", job, lease, c.Name, c.Result(), want)
 				}
 			}
-			if len(results) != rows[0].Ran || (results["winner/SET/rival-works"] == "violated") == repaired {
-				t.Errorf("with a lease of %v, %d seeds give %v", lease, rows[0].Ran, results)
+			if len(results) != rows[0].Ran {
+				t.Errorf("%s with a lease of %v: got %d cases, want one for each of %d seeds: %v",
+					job, lease, len(results), rows[0].Ran, results)
+			}
+			const window = "winner/SET/rival-works"
+			if got := results[window]; !repaired && got != want {
+				t.Errorf("%s with a lease of %v: %s is %q, want %q", job, lease, window, got, want)
 			}
 		}
 	}
