@@ -1,5 +1,11 @@
-// Package picklock tests distributed locks. It runs a lock and its real Redis or ZooKeeper client on simulated machines
-// that crash, pause and have skewed clocks, checks each history, and fails the test with a shrunk counterexample:
+// Package picklock tests distributed locks, and the code that uses them. A Go test calls one of three functions:
+//
+//   - [Test] checks a [Lock].
+//   - [TestJob] checks a [Job], an application's function that does some work under a lock.
+//   - [TestLeader] checks a [Leader], a loop that elects a leader.
+//
+// Each runs the code and its real Redis or ZooKeeper client on simulated machines that crash, pause and have skewed
+// clocks. It checks every history, and fails the test with a shrunk counterexample:
 //
 //	func TestLock(t *testing.T) {
 //		picklock.Test(t, picklock.Lock{
@@ -11,13 +17,11 @@
 //		})
 //	}
 //
+// The code gets its clients from the [Machine] on which it runs. In a job or a loop, [Machine.Work] or [Machine.Duty]
+// stands in for what the lock protects.
+//
 // A run is a function of the lock, a scenario and a seed, so a failure ends with the command that repeats it. The
 // command cmd/picklock searches, replays and plots the same lock. The manual begins in README.md.
-//
-// # Code that uses a lock
-//
-// [TestJob] tests an application's own function that does some work under a lock, and [TestLeader] a loop that elects
-// a leader. [Machine.Work] and [Machine.Duty] stand in for what the lock protects.
 //
 // # Which packages you need
 //

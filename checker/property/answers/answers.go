@@ -130,7 +130,7 @@ func wrongAnswer(tl *timeline.Timeline, log *timeline.Lock, a *answer, f *findin
 	f.Add(v, events, slices.Compact(clients), text, who, a.to, what)
 }
 
-// observedLinearizability checks acquires and releases against the hold model. See judgeAnswers for the other results.
+// observedLinearizability checks acquires and releases against the hold model. Check adds the other results.
 func observedLinearizability(tl *timeline.Timeline, f *findings.List) findings.Verdict {
 	grants := 0
 	decided := exclusion.DecideHolds(tl, func(log *timeline.Lock) bool {
