@@ -59,7 +59,21 @@ func WriteHelp(cmd *cobra.Command, _ []string) {
 	if cmd.HasAvailableSubCommands() {
 		list("\nCommands", "")
 	}
-	fmt.Fprintf(out, "\nFlags:\n%s", cmd.LocalFlags().FlagUsagesWrapped(HelpWidth))
+	fmt.Fprintf(out, "\nFlags:\n%s", flagUsages(cmd))
+}
+
+// flagUsages lists the flags of a command. pflag appends "[=true|false]" to each value that has the method IsBoolFlag,
+// so it gets copies without that method.
+func flagUsages(cmd *cobra.Command) string {
+	listed := pflag.NewFlagSet(cmd.Name(), pflag.ContinueOnError)
+	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		shown := *f
+		if f.Value.Type() == "bool" {
+			shown.Value = struct{ pflag.Value }{f.Value}
+		}
+		listed.AddFlag(&shown)
+	})
+	return listed.FlagUsagesWrapped(HelpWidth)
 }
 
 // UnknownCommand words the error about a word that is no command.

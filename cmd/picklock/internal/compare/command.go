@@ -82,7 +82,8 @@ func New(in *source.LockSource) *cobra.Command {
 		"output `directory` (default "+cli.OutputFolder+"/compare)")
 	cmd.Flags().Lookup("transport").Hidden = true
 	cli.Parse(cmd, &c.lease, "lease", "`lease` of every lock (default 10s, or that of the lock of --in)", table.ParseLease)
-	cmd.Flags().BoolVar(&c.plots, "plots", true, "also measure and plot contention and overload")
+	cmd.Flags().BoolVar(&c.plots, "plots", true,
+		"also measure and plot contention and overload; --plots=false does not")
 	return cmd
 }
 

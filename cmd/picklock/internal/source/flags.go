@@ -73,7 +73,8 @@ const oversleepVariable = "PICKLOCK_OVERSLEEP"
 
 // RegisterOversleep adds the flag --oversleep.
 func (f *SearchFlags) RegisterOversleep(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&f.Oversleep, "oversleep", true, "let waiters of --in skip attempts that cannot succeed")
+	cmd.Flags().BoolVar(&f.Oversleep, "oversleep", true,
+		"let waiters of --in skip attempts that cannot succeed; --oversleep=false does not")
 }
 
 func (f *SearchFlags) readOversleep(cmd *cobra.Command) (err error) {
