@@ -9,6 +9,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/internal/polling"
 )
 
 // classic is the usual recipe on SETNX, GET and GETSET. The key holds only an expiry time in Unix milliseconds, which
@@ -18,13 +19,17 @@ import (
 // reply is checked against a clock reading from before the request, and DEL is sent only once and only before the
 // lease has ended.
 type classic struct {
-	redis impl.Redis
-	clock clockwork.Clock
-	key   string
-	lease time.Duration
-	retry time.Duration
+	redis   impl.Redis
+	clock   clockwork.Clock
+	key     string
+	lease   time.Duration
+	polling polling.Policy
 
 	expires int64 // what the current hold wrote; 0 = nothing is held
+}
+
+var classicPolling = polling.Options{
+	Retry: "5ms", RetryMax: "0s", Jitter: "0%", Shortest: time.Microsecond, Longest: time.Hour,
 }
 
 func classicEntry() impl.Entry {
@@ -32,7 +37,7 @@ func classicEntry() impl.Entry {
 		Name:    "redis/getset-classic",
 		Backend: "redis",
 		About:   "the usual SETNX, GET and GETSET recipe: the key holds an expiry time from the client's own clock",
-		Knobs:   []impl.Knob{{Name: "retry", Default: "5ms", About: "the delay between attempts"}},
+		Knobs:   classicPolling.Knobs(),
 		New:     newClassic,
 	}
 }
@@ -42,12 +47,11 @@ func newClassic(env impl.Environment, settings impl.Settings) (impl.Lock, error)
 	if err := checkSettings(entry, env, settings); err != nil {
 		return nil, err
 	}
-	knobs := entry.ReadKnobs(settings)
-	retry := knobs.Duration("retry", time.Microsecond, time.Hour)
-	if err := knobs.Err(); err != nil {
+	policy, err := classicPolling.Read(entry, env, settings)
+	if err != nil {
 		return nil, err
 	}
-	return &classic{redis: env.Redis, clock: env.Clock, key: settings.Name, lease: settings.Lease, retry: retry}, nil
+	return &classic{redis: env.Redis, clock: env.Clock, key: settings.Name, lease: settings.Lease, polling: policy}, nil
 }
 
 // Lock tries until the lock is held, ctx ends or a request fails.
@@ -69,7 +73,7 @@ func (l *classic) poll(ctx context.Context, limited bool, wait time.Duration) (b
 		return false, fmt.Errorf("redislock: lock %q: %w", l.key, impl.ErrHeld)
 	}
 	end := impl.End(l.clock, limited, wait)
-	for {
+	for pause := l.polling.First; ; pause = l.polling.After(pause) {
 		mine, won, err := l.attempt(ctx)
 		if err != nil {
 			return false, fmt.Errorf("redislock: lock %q: %w", l.key, err)
@@ -77,7 +81,12 @@ func (l *classic) poll(ctx context.Context, limited bool, wait time.Duration) (b
 			l.expires = mine
 			return true, nil
 		}
-		if due, err := impl.Rest(ctx, l.clock, l.retry, end); !due || err != nil {
+		drawn, err := l.polling.Draw(pause)
+		if err != nil {
+			return false, fmt.Errorf("redislock: lock %q: %w", l.key, err)
+		}
+		due, err := impl.Rest(ctx, l.clock, drawn, end)
+		if !due || err != nil {
 			return false, err
 		}
 	}

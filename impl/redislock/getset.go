@@ -8,6 +8,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/internal/polling"
 )
 
 // GetSet is the published reentrant lock on SETNX, GET and GETSET: its server commands, their order and its
@@ -28,6 +29,9 @@ import (
 // With the knob clock=local, the lock reads its machine's clock wherever it would ask the time server. Nothing else
 // changes, so comparing the two shows what the time server is good for. That lock needs neither Environment.TimeServer
 // nor Environment.Dial.
+//
+// The original polls without a pause, and so does this lock by default. The knob retry adds a fixed pause between two
+// rounds, retry-max makes it double, and jitter shortens it at random. Only jitter needs Environment.Random.
 type GetSet struct {
 	redis impl.Redis
 	time  impl.TimeSource
@@ -36,9 +40,13 @@ type GetSet struct {
 	owner impl.Owner
 	lease int64 // milliseconds
 
+	polling polling.Policy
+
 	// locked is the flag of the published lock: set by a success, cleared by a failure, left alone by Unlock.
 	locked bool
 }
+
+var getSetPolling = polling.Options{Retry: "0s", RetryMax: "0s", Jitter: "0%", Longest: time.Hour}
 
 func getSetEntry() impl.Entry {
 	return impl.Entry{
@@ -47,13 +55,13 @@ func getSetEntry() impl.Entry {
 		About:      "the GETSET lock: reentrant, built on SETNX, GET, GETSET and a time server; its bugs are preserved",
 		Guarantees: impl.Guarantees{Reentrant: true},
 		TimeServer: true,
-		Knobs: []impl.Knob{
+		Knobs: append([]impl.Knob{
 			{Name: impl.ClockKnob, Default: "server", About: "local: read the machine's own clock in place of the time " +
 				"server, and change nothing else"},
 			{Name: "time-timeout", Default: "2s", About: "the timeout of a request to the time server"},
 			{Name: "time-published", Default: "off", About: "on: use the original time client, which keeps one " +
 				"connection and never reconnects; when that closes, it returns the local time once"},
-		},
+		}, getSetPolling.Knobs()...),
 		New: func(env impl.Environment, s impl.Settings) (impl.Lock, error) { return NewGetSet(env, s) },
 	}
 }
@@ -65,12 +73,16 @@ func NewGetSet(env impl.Environment, settings impl.Settings) (*GetSet, error) { 
 	if err := checkSettings(entry, env, settings); err != nil {
 		return nil, err
 	}
+	policy, err := getSetPolling.Read(entry, env, settings)
+	if err != nil {
+		return nil, err
+	}
 	source, err := timeSourceOf(entry, env, settings)
 	if err != nil {
 		return nil, err
 	}
 	return &GetSet{
-		redis: env.Redis, time: source, clock: env.Clock,
+		redis: env.Redis, time: source, clock: env.Clock, polling: policy,
 		key: settings.Name, owner: settings.Owner, lease: settings.Lease.Milliseconds(),
 	}, nil
 }
@@ -87,10 +99,10 @@ func (l *GetSet) TryLockFor(ctx context.Context, wait time.Duration) (bool, erro
 	return l.acquire(ctx, true, wait.Milliseconds())
 }
 
-// acquire is the loop of Lock and TryLockFor. It starts over whenever a round settles nothing, without a pause.
+// acquire is the loop of Lock and TryLockFor. It starts over whenever a round settles nothing.
 func (l *GetSet) acquire(ctx context.Context, timed bool, wait int64) (bool, error) {
-	start := l.clock.Now().UnixMilli()
-	for !timed || start+wait >= l.clock.Now().UnixMilli() {
+	end := l.clock.Now().UnixMilli() + wait
+	for pause := l.polling.First; !timed || end >= l.clock.Now().UnixMilli(); pause = l.polling.After(pause) {
 		if err := ctx.Err(); err != nil {
 			return false, err
 		}
@@ -105,15 +117,37 @@ func (l *GetSet) acquire(ctx context.Context, timed bool, wait int64) (bool, err
 		if err != nil {
 			return false, err
 		}
-		if !present { // deleted this very moment
-			continue
+		if present { // otherwise it was deleted this very moment
+			done, err := l.contend(ctx, current, mine)
+			if done || err != nil {
+				return l.succeed(done, err)
+			}
 		}
-		if done, err := l.contend(ctx, current, mine); done || err != nil {
-			return l.succeed(done, err)
+		err = l.rest(ctx, pause, timed, end)
+		if err != nil {
+			return false, err
 		}
 	}
 	l.locked = false
 	return false, nil
+}
+
+// rest pauses between two rounds, but not beyond the end of a timed wait, in Unix milliseconds.
+func (l *GetSet) rest(ctx context.Context, pause time.Duration, timed bool, end int64) error {
+	if pause == 0 { // as published: no timer, and no further reading of the clock
+		return nil
+	}
+	pause, err := l.polling.Draw(pause)
+	if err != nil {
+		return fmt.Errorf("redislock: lock %q: %w", l.key, err)
+	}
+	if timed {
+		pause = min(pause, time.UnixMilli(end).Sub(l.clock.Now()))
+	}
+	if pause <= 0 {
+		return nil
+	}
+	return impl.Sleep(ctx, l.clock, pause)
 }
 
 // TryLock makes one attempt, with one more SETNX when the record vanishes under it. The record made at the start is

@@ -3,11 +3,9 @@ package redislock
 import (
 	"cmp"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
-	"math/bits"
 	"slices"
 	"strings"
 	"time"
@@ -15,16 +13,20 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/internal/polling"
 	"github.com/picklock-dev/picklock/impl/lease"
 	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
-// leaseKnobs are the knobs of every leased lock here.
-var leaseKnobs = []impl.Knob{
-	{Name: "retry", Default: "10ms", About: "the initial backoff between attempts; it doubles each time"},
-	{Name: "retry-max", Default: "160ms", About: "the maximum backoff between attempts"},
-	{Name: "drift", Default: "10000", About: "the clock drift allowance, in parts per million of the lease"},
+// leasePolling is how every leased lock here waits by default.
+var leasePolling = polling.Options{
+	Retry: "10ms", RetryMax: "160ms", Jitter: "50%", Shortest: time.Millisecond, Longest: time.Hour,
 }
+
+// leaseKnobs are the knobs of every leased lock here.
+var leaseKnobs = append(leasePolling.Knobs(), impl.Knob{
+	Name: "drift", Default: "10000", About: "the clock drift allowance, in parts per million of the lease",
+})
 
 // tokensKnob is the knob of the fenced locks. Handles with either value can share a lock.
 var tokensKnob = impl.Knob{
@@ -50,8 +52,7 @@ type leased struct {
 	owner     impl.Owner
 	lease     time.Duration
 	allowance time.Duration // how much earlier than the lease an owner takes its hold as over
-	retry     time.Duration
-	retryMax  time.Duration
+	polling   polling.Policy
 	off       func(ablation string) bool
 
 	attempt attempt
@@ -82,14 +83,17 @@ func makeLeased(entry impl.Entry, env impl.Environment, settings impl.Settings) 
 	if err := checkSettings(entry, env, settings); err != nil {
 		return nil, nil, err
 	}
+	policy, err := leasePolling.Read(entry, env, settings)
+	if err != nil {
+		return nil, nil, err
+	}
 	knobs := entry.ReadKnobs(settings)
 	l := &leased{
 		redis: env.Redis, clock: env.Clock, random: env.Random, start: env.Go, name: settings.Name, owner: settings.Owner,
 		machine: cmp.Or(env.Context, context.Background()), busy: make(chan struct{}, 1),
-		lease:    settings.Lease.Truncate(time.Millisecond), // the server's unit
-		retry:    knobs.Duration("retry", time.Millisecond, time.Hour),
-		retryMax: knobs.Duration("retry-max", time.Millisecond, time.Hour),
-		off:      func(ablation string) bool { return slices.Contains(settings.Ablations, ablation) },
+		lease:   settings.Lease.Truncate(time.Millisecond), // the server's unit
+		polling: policy,
+		off:     func(ablation string) bool { return slices.Contains(settings.Ablations, ablation) },
 	}
 	l.seek, l.rest, l.reenter = l.poll, l.idle, l.refuseHolder
 	drift := knobs.Integer("drift", 0, 999_999)
@@ -326,12 +330,11 @@ const (
 type attempt func(ctx context.Context, id string) (came outcome, hint time.Duration, err error)
 
 // poll repeats attempts until one is granted or fails, ctx ends or, with limited, wait is over; then it asks once more.
-// Pauses double from retry to retryMax.
 func (l *leased) poll(ctx context.Context, limited bool, wait time.Duration) (bool, error) {
 	end := impl.End(l.clock, limited, wait)
 	var id string
 	var last error // of the previous attempt
-	for pause := l.retry; ; pause = min(2*pause, l.retryMax) {
+	for pause := l.polling.First; ; pause = l.polling.After(pause) {
 		if err := ctx.Err(); err != nil {
 			return false, err
 		}
@@ -369,18 +372,13 @@ func (l *leased) idle(ctx context.Context, pause, hint time.Duration, end time.T
 	return impl.Rest(ctx, l.clock, rest, end)
 }
 
-// shorten draws a pause from the upper half of the given one, so that contenders do not march in step. It does not
-// outlast the rival's lease, if that is known.
+// shorten applies the jitter to a pause. The result does not outlast the rival's lease, if that is known.
 func (l *leased) shorten(pause, hint time.Duration) (time.Duration, error) {
-	var draw [8]byte
-	if _, err := io.ReadFull(l.random, draw[:]); err != nil {
-		return 0, fmt.Errorf("redislock: drawing a pause: %w", err)
-	}
-	part, _ := bits.Mul64(uint64(pause/2), binary.BigEndian.Uint64(draw[:])) // a fraction of the half, in integers
-	if pause -= time.Duration(part); hint > 0 {
+	pause, err := l.polling.Draw(pause)
+	if hint > 0 {
 		pause = min(pause, hint)
 	}
-	return pause, nil
+	return pause, l.explain("lock", err)
 }
 
 // insist sends something that must reach the server, in the background and apart from any caller's context, until it
@@ -390,7 +388,7 @@ func (l *leased) insist(send func(ctx context.Context) error) {
 }
 
 func (l *leased) repeatUntilAnswered(started time.Time, send func(ctx context.Context) error) {
-	for pause := l.retry; ; pause = min(2*pause, l.retryMax) {
+	for pause := l.polling.First; ; pause = l.polling.After(pause) {
 		if send(context.Background()) == nil || l.clock.Since(started) >= l.lease {
 			return
 		}

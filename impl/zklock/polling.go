@@ -9,6 +9,7 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/internal/locker"
+	"github.com/picklock-dev/picklock/impl/internal/polling"
 )
 
 // Polling is the simple lock that the published fair lock was written to improve on: whoever makes the one ephemeral
@@ -20,9 +21,13 @@ import (
 // its own maker included, until the session ends; who polls luckily overtakes.
 type Polling struct {
 	place
-	interval time.Duration
-	monitor  monitor
-	held     bool // the monitor guards it
+	policy  polling.Policy
+	monitor monitor
+	held    bool // the monitor guards it
+}
+
+var pollingOptions = polling.Options{
+	RetryName: "interval", Retry: "100ms", RetryMax: "0s", Jitter: "0%", Shortest: time.Millisecond, Longest: longest,
 }
 
 func pollingEntry() impl.Entry {
@@ -30,23 +35,22 @@ func pollingEntry() impl.Entry {
 		Name:    "zk/polling",
 		Backend: "zookeeper",
 		About:   "a single ephemeral node, which waiters try to create at a fixed interval",
-		Knobs: []impl.Knob{
-			nodeKnob,
-			aclKnob,
-			{Name: "interval", Default: "100ms", About: "the delay between attempts"},
-		},
-		New: func(env impl.Environment, s impl.Settings) (impl.Lock, error) { return NewPolling(env, s) },
+		Knobs:   append([]impl.Knob{nodeKnob, aclKnob}, pollingOptions.Knobs()...),
+		New:     func(env impl.Environment, s impl.Settings) (impl.Lock, error) { return NewPolling(env, s) },
 	}
 }
 
 // Deprecated: NewPolling makes a handle on the polling lock, which keeps its bugs for study. Use [Connect].
 func NewPolling(env impl.Environment, settings impl.Settings) (*Polling, error) { //nolint:revive // deprecated
-	p, knobs, err := newPlace(pollingEntry(), env, settings, locker.NeedGo|locker.NeedClock)
+	p, _, err := newPlace(pollingEntry(), env, settings, locker.NeedGo|locker.NeedClock)
 	if err != nil {
 		return nil, err
 	}
-	l := &Polling{place: p, interval: knobs.Duration("interval", time.Millisecond, longest), monitor: newMonitor()}
-	return l, knobs.Err()
+	policy, err := pollingOptions.Read(pollingEntry(), env, settings)
+	if err != nil {
+		return nil, err
+	}
+	return &Polling{place: p, policy: policy, monitor: newMonitor()}, nil
 }
 
 // Lock tries until the lock is held, ctx ends, or a request fails.
@@ -72,13 +76,18 @@ func (l *Polling) poll(ctx context.Context, limited bool, wait time.Duration) (b
 		return false, fmt.Errorf("zklock: lock %q: %w", l.prefix, impl.ErrHeld)
 	}
 	end := impl.End(l.clock, limited, wait)
-	for {
+	for pause := l.policy.First; ; pause = l.policy.After(pause) {
 		made, err := await(ctx, &l.place, l.attempt)
 		if made || err != nil {
 			l.held = made
 			return made, l.wrap("lock", err)
 		}
-		if due, err := impl.Rest(ctx, l.clock, l.interval, end); !due || err != nil {
+		drawn, err := l.policy.Draw(pause)
+		if err != nil {
+			return false, l.wrap("lock", err)
+		}
+		due, err := impl.Rest(ctx, l.clock, drawn, end)
+		if !due || err != nil {
 			return false, l.wrap("lock", err)
 		}
 	}
