@@ -68,8 +68,12 @@ type Workload struct {
 	Writes bool `json:"writes,omitzero"`
 	// Loop says that the clients are leader loops. They have no Work, and Think is the delay before they start.
 	Loop bool `json:"loop,omitzero"`
-	// Options has the lock's options that were set, and the defaults of those that are durations.
+	// Options has the lock's options with their defaults, and the number of its servers if it can have several. Of a
+	// user-supplied lock only those are known that were set.
 	Options map[string]string `json:"options,omitempty"`
+	// Pause names the option for the first pause of a built-in lock that polls. Its options "retry-max" and "jitter"
+	// then belong to the same policy.
+	Pause string `json:"pause,omitempty"`
 	// Faults describes the faults of the scenario.
 	Faults []string `json:"faults,omitempty"`
 	// NoResend says that picklock's Redis client met those faults without the retries that go-redis has by default.

@@ -41,41 +41,6 @@ func sharesNote(all []pooled, noun string) string {
 	return note + "."
 }
 
-// waits draws the share that had got the lock within a time.
-func waits(f *Figure, all []pooled) (*Figure, error) {
-	if total(all) == 0 {
-		return nil, errors.New("no acquire succeeded")
-	}
-	f.x, f.y = durationsOf("wait for the lock", all), shareAxis("cumulative share of acquires")
-	f.y.high *= 1.04 // keeps the ends of the curves off the frame
-	columns := []string{"implementation", "wait_s", "count", "share"}
-	f.rows = [][]string{append(columns, intervalColumns(stats.WaitPercentiles)...)}
-	intervals := intervalBars{figure: f}
-	for _, d := range all {
-		bars, level := intervalSeries(d.look.Color), 0.0
-		var line plotter.XYs
-		for ns, share := range stats.Survival(d.Histogram, d.unfinished) {
-			row := []string{
-				d.name, wording.Seconds(ns), strconv.Itoa(d.Occurrences(ns)), wording.Decimal(share, 6), strconv.Itoa(d.runs),
-			}
-			for _, q := range stats.WaitPercentiles {
-				factor := 0.0
-				if stats.Reaches(share, q) && !stats.Reaches(level, q) {
-					if factor = d.factors[q]; q == median {
-						intervals.add(&bars, ns, factor, 0.5)
-					}
-				}
-				row = append(row, intervalCells(ns, factor)...)
-			}
-			line = append(line, plotter.XY{X: stats.AxisSeconds(ns), Y: level}, plotter.XY{X: stats.AxisSeconds(ns), Y: share})
-			f.rows, level = append(f.rows, row), share
-		}
-		f.series = append(f.series, series{name: d.words, line: d.look, lines: []plotter.XYs{line}}, bars)
-	}
-	intervals.explain(all)
-	return f, nil
-}
-
 // outcomesNote counts the acquires of a lock by their outcome.
 func outcomesNote(samples []Sample) string {
 	count := map[measure.Outcome]int{}
@@ -135,7 +100,7 @@ func handoffs(f *Figure, all []pooled, scale Scale) (*Figure, error) {
 	medians := series{name: "median", line: draw.LineStyle{Color: black, Width: 2.5}}
 	extremes := series{name: "minimum and maximum", dot: circle(grey, 1.75)}
 	f.x, f.rows = boxAxis("handoff time", all), handoffRows(all)
-	intervals, bars := intervalBars{figure: f}, intervalSeries(grey)
+	intervals, bars := intervalBars{figure: f, of: "the median", noun: "median"}, intervalSeries(grey)
 	var names, counts []string
 	for i, d := range all {
 		names, counts = append(names, d.words), append(counts, quantity.Plural(d.N, "handoff"))
@@ -217,9 +182,9 @@ func (f *Figure) confine(s *series) bool {
 }
 
 func handoffRows(all []pooled) [][]string {
-	rows := [][]string{append([]string{
+	rows := [][]string{slices.Concat([]string{
 		"implementation", "handoffs", "least_s", "p5_s", "p25_s", "p50_s", "p75_s", "p95_s", "p99_s", "greatest_s",
-	}, intervalColumns(stats.HandoffPercentiles)...)}
+	}, intervalColumns(stats.HandoffPercentiles), besidesNames(all[0].besides))}
 	for _, d := range all {
 		row := []string{d.name, strconv.Itoa(d.N)}
 		for _, q := range slices.Concat([]int{0}, stats.HandoffPercentiles, []int{1000}) {
@@ -229,7 +194,7 @@ func handoffRows(all []pooled) [][]string {
 		for _, q := range stats.HandoffPercentiles {
 			row = append(row, intervalCells(d.Quantile(q), d.factors[q])...)
 		}
-		rows = append(rows, row)
+		rows = append(rows, append(row, besidesValues(d.besides)...))
 	}
 	return rows
 }

@@ -122,7 +122,11 @@ func (h heat) draw(s *sweepGrid, scale *colorBar) *Figure {
 	}
 	lock := s.Label(s.first.Lock, s.first.Lock)
 	scale.name = lock + ": " + h.title
-	columns, _ := s.shownValues()
+	columns, _, reversed := s.risingValues()
+	inColumns := slices.Clone(s.values)
+	if reversed {
+		slices.Reverse(inColumns)
+	}
 	f := &Figure{
 		title: scale.name, scale: scale, caption: h.note(s) + "Scenario " + s.first.Scenario + ".",
 		x: ordinalAxis(columns), y: ordinalAxis(s.valueLabels(second, rows)),
@@ -137,7 +141,7 @@ func (h heat) draw(s *sweepGrid, scale *colorBar) *Figure {
 			continue
 		}
 		row := slices.Index(s.others, c.Besides)
-		at := plotter.XY{X: float64(slices.Index(s.values, sweepValue{c.Value, c.Number})), Y: float64(row)}
+		at := plotter.XY{X: float64(slices.Index(inColumns, sweepValue{c.Value, c.Number})), Y: float64(row)}
 		if e.Runs < s.full {
 			fewer++
 		}
@@ -161,6 +165,7 @@ func (h heat) draw(s *sweepGrid, scale *colorBar) *Figure {
 		const without = " Where only some runs were stuck, the value is that of the others."
 		f.caption, f.note = f.caption+without, f.note+without
 	}
+	f.caption = wording.Sentences(f.caption, s.axisNote())
 	s.finish(f, h.kind)
 	return f
 }

@@ -52,10 +52,11 @@ func intervalCells(ns int64, factor float64) []string {
 // median is that percentile in thousandths.
 const median = 500
 
-// intervalBars draws the intervals of medians along the time axis of a distribution. Its CSV has those of the other
-// percentiles.
+// intervalBars draws the intervals of some percentiles along the time axis of a distribution. Its CSV has those of the
+// others too.
 type intervalBars struct {
 	figure              *Figure
+	of, noun            string // the percentiles in a sentence, and one of them
 	drawn, missing, cut int
 }
 
@@ -85,9 +86,9 @@ func (b *intervalBars) explain(all []pooled) {
 	var text string
 	switch {
 	case b.drawn > 0:
-		text = " Bars are 95 % confidence intervals of the median."
+		text = " Bars are 95 % confidence intervals of " + b.of + "."
 		if b.missing > 0 {
-			text += " The runs allow no interval for " + quantity.Plural(b.missing, "median") + "."
+			text += " The runs allow no interval for " + quantity.Plural(b.missing, b.noun) + "."
 		}
 		if b.cut > 0 {
 			text += cutNote

@@ -186,6 +186,7 @@ type pooled struct {
 	factors    stats.Factors
 	words      string // its name in a figure
 	look       draw.LineStyle
+	besides    string // the further quantities of a sweep; see sweep.Cell
 }
 
 // pool puts together what measures take of the runs of each lock, with intervals for the given percentiles.
@@ -197,7 +198,10 @@ func pool(samples []Sample, take func(*measure.Run) measure.Distribution, percen
 		for _, s := range g.samples {
 			values.AddAll(take(s.Run))
 		}
-		d := pooled{g.name, values, &stats.Histogram{}, len(g.samples), nil, g.name, curve(len(all))}
+		d := pooled{
+			name: g.name, Histogram: values, unfinished: &stats.Histogram{}, runs: len(g.samples), words: g.name,
+			look: curve(len(all)),
+		}
 		if len(percentiles) > 0 {
 			d.factors = factorsOf(g.samples, take, percentiles)
 		}

@@ -11,11 +11,13 @@ import (
 
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/formula"
+	"github.com/picklock-dev/picklock/reports/wording"
 )
 
 // phaseCurve is a predicted threshold: one quantity as a function of the other, in the numbers of their axes.
 type phaseCurve struct {
 	name string
+	note string // of the caption
 	of   func(float64) float64
 	ofX  bool // it gives the second quantity
 }
@@ -24,10 +26,12 @@ type phaseCurve struct {
 // the two names, or x and y. A constant is a value of the first. The label may be empty.
 func (p *Phase) Predict(text, label, xName, yName string) error {
 	given, result, ofX := p.y(), p.x(), false
-	parsed, err := formula.Parse(text, []string{"y", yName})
+	names := []string{"y", yName}
+	parsed, err := formula.Parse(text, names)
 	if err != nil {
 		var otherErr error
-		parsed, otherErr = formula.Parse(text, []string{"x", xName})
+		names = []string{"x", xName}
+		parsed, otherErr = formula.Parse(text, names)
 		if otherErr != nil {
 			return fmt.Errorf("want %s as a function of %s, or the reverse: %w", xName, yName, err)
 		}
@@ -35,6 +39,8 @@ func (p *Phase) Predict(text, label, xName, yName string) error {
 	}
 	p.curves = append(p.curves, phaseCurve{
 		name: cmp.Or(label, "predicted: "+result.words()+" = "+strings.TrimSpace(text)), ofX: ofX,
+		note: curveNote(label, result.words()+" = "+
+			formula.Explained(strings.TrimSpace(text), names, []string{given.words(), given.words()})),
 		of: func(number float64) float64 {
 			value := number / given.perFormulaUnit()
 			return parsed([]float64{value, value}) * result.perFormulaUnit()
@@ -71,6 +77,7 @@ func (p *Phase) drawPredictions(f *Figure) {
 			f.warning = "A formula lies beyond the axes, and is not drawn."
 			continue
 		}
+		f.caption = wording.Sentences(f.caption, c.note)
 		f.series = append(f.series, series{
 			name: c.name, line: draw.LineStyle{Color: black, Width: 1.6, Dashes: curve(i + 1).Dashes}, lines: parts,
 		})

@@ -2,9 +2,10 @@ package chart
 
 import (
 	"math"
-	"strings"
+	"slices"
 
 	"gonum.org/v1/plot/plotter"
+	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/picklock-dev/picklock/reports/sweep"
@@ -14,26 +15,54 @@ import (
 // addPredictions gives each formula a curve for each value of the further quantities.
 func (s *sweepGrid) addPredictions(l *lines) {
 	labels := sweep.PredictionNames(len(s.Predictions))
+	others := s.Distinct(func(c *sweep.Cell) string { return c.Besides })
 	for i, p := range s.Predictions {
 		if p.Kind != l.kind.Name {
 			continue
 		}
-		dashes := curve(1 + (max(len(l.curves), 1)-1+len(l.predicted))%4).Dashes // those that no line has, but never solid
 		drawn := series{
 			name: s.Label(labels[i], "predicted: "+p.Text),
-			line: draw.LineStyle{Color: black, Width: 0.8, Dashes: dashes},
+			line: draw.LineStyle{Color: black, Width: 0.8, Dashes: l.freeDashes()},
 		}
-		for _, besides := range s.Distinct(func(c *sweep.Cell) string { return c.Besides }) {
+		for _, besides := range others {
 			at := p.Along(besides)
 			drawn.lines = append(drawn.lines, s.sampled(at, l))
 			for _, v := range s.values {
-				name := strings.TrimSuffix(drawn.name+", "+s.BesidesLabel(besides), ", ")
 				value := decimalsOf(at(sweep.NumberOf(v.text)))[0]
-				l.rows = append(l.rows, []string{name, v.text, "predicted", value, "", "", "", "", "", sweep.NumberCell(v.text)})
+				row := []string{drawn.name, v.text, "predicted", value, "", "", "", "", "", sweep.NumberCell(v.text)}
+				l.rows = append(l.rows, append(row, besidesValues(besides)...))
 			}
 		}
 		l.predicted = append(l.predicted, drawn)
+		l.formulas = wording.Sentences(l.formulas, curveNote(s.Label(labels[i], ""), s.FormulaWords(p.Text)))
+		if len(others) > 1 {
+			l.formulas += " It is drawn once for each line."
+		}
 	}
+}
+
+// freeDashes returns a pattern for a predicted curve that no line has yet, if one is left. It is never solid.
+func (l *lines) freeDashes() []vg.Length {
+	const patterns = 4
+	drawn := slices.Clone(l.predicted)
+	for _, c := range l.curves {
+		drawn = append(drawn, c.line)
+	}
+	for i := range patterns {
+		dashes := curve(1 + i).Dashes
+		if !slices.ContainsFunc(drawn, func(s series) bool { return slices.Equal(s.line.Dashes, dashes) }) {
+			return dashes
+		}
+	}
+	return curve(1 + len(l.predicted)%patterns).Dashes
+}
+
+// curveNote gives the formula of a predicted curve in a caption. The label is the user's, or "".
+func curveNote(label, formula string) string {
+	if label == "" {
+		return "The predicted curve is " + formula + "."
+	}
+	return `The curve "` + label + `" is the prediction ` + formula + "."
 }
 
 // sampled evaluates a function at the values of the quantity, and between them.

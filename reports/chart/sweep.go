@@ -79,6 +79,7 @@ var sweepKinds = []sweepKind{
 		y: tailAxis, draw: againstThroughput,
 	},
 	{Metric: sweep.MetricNamed("wait-cdf"), draw: waitDistribution},
+	{Metric: sweep.MetricNamed("wait-tail"), draw: waitTail},
 	{Metric: sweep.MetricNamed("handoff"), draw: handoffDistribution},
 	{
 		Metric: sweep.MetricNamed(sweep.Requests), title: "Server requests per grant",
@@ -201,6 +202,7 @@ type sweepGrid struct {
 // finished. Where some runs were stuck and others not, cells has the working ones.
 type sweepLine struct {
 	name        string // in the CSV
+	besides     string // see sweep.Cell
 	words       string // in the figure
 	ran         bool
 	cells, real []*sweep.Cell
@@ -226,14 +228,17 @@ func newSweepGrid(all Sweep, k *sweepKind) (*sweepGrid, error) {
 		name, look := s.Label(c.Lock, c.Lock), curve(len(s.lines))
 		words := name
 		if look.Color = colors[c.Lock]; ofOneLock && c.Besides != "" {
-			name, words = s.BesidesLabel(c.Besides), s.BesidesWords(c.Besides)
+			words = s.BesidesWords(c.Besides)
 			look.Color = tint(colors[c.Lock], slices.Index(s.others, c.Besides), len(s.others))
 		}
-		k := slices.IndexFunc(s.lines, func(l sweepLine) bool { return l.name == name })
+		k := slices.IndexFunc(s.lines, func(l sweepLine) bool { return l.name == name && l.besides == c.Besides })
 		if k < 0 {
 			k = len(s.lines)
 			n := len(s.values)
-			s.lines = append(s.lines, sweepLine{name, words, false, make([]*sweep.Cell, n), make([]*sweep.Cell, n), look})
+			s.lines = append(s.lines, sweepLine{
+				name: name, besides: c.Besides, words: words, look: look,
+				cells: make([]*sweep.Cell, n), real: make([]*sweep.Cell, n),
+			})
 		}
 		if s.lines[k].ran = s.lines[k].ran || c.Ran(); c.Measured == 0 || c.SetApart {
 			continue
@@ -247,14 +252,14 @@ func newSweepGrid(all Sweep, k *sweepKind) (*sweepGrid, error) {
 	return s, nil
 }
 
-// finish adds the workload and the faults to the caption, and the other conditions to the method.
+// finish adds to the caption what is compared and under which load, and the other conditions to the method.
 func (s *sweepGrid) finish(f *Figure, k *sweepKind) {
 	inexact := s.Some(func(c *sweep.Cell) bool { return c.Waits.Rounded || c.Handoffs.Rounded })
 	if inexact && (k.Quantile > 0 || k.Heaviest) {
 		f.caption += roundedNote
 	}
 	f.heading, f.remarks = strings.Replace(f.title, ": "+s.first.Scenario, "", 1), wording.Sentences(f.caption, f.method)
-	f.caption = wording.Sentences(f.caption, s.Load())
+	f.caption = wording.Sentences(f.caption, s.LabelsNote(), s.Load())
 	if k.Name == sweep.Violated {
 		delete(s.tally.Results, checker.Violated) // these are results of all properties, not of what the figure counts
 		delete(s.tally.Results, checker.Unknown)
@@ -267,10 +272,10 @@ func (s *sweepGrid) finish(f *Figure, k *sweepKind) {
 // subject names in a title what all cells have in common and no legend says.
 func (s *sweepGrid) subject() string {
 	switch {
-	case s.first.Besides == "":
-		return s.first.Scenario
 	case s.OneLock():
 		return s.first.Scenario + ", " + s.Label(s.first.Lock, s.first.Lock)
+	case s.first.Besides == "":
+		return s.first.Scenario
 	}
 	return s.first.Scenario + ", " + s.BesidesWords(s.first.Besides)
 }
@@ -327,6 +332,7 @@ func (s *sweepGrid) at(title string, take func(*sweep.Cell) pooled) (*Figure, []
 			d.words += " (" + words + ")"
 		}
 		d.name, d.words, d.look, d.runs = line.name, line.words+d.words, line.look, line.cells[0].Measured
+		d.besides = line.besides
 		all = append(all, d)
 	}
 	title = fmt.Sprintf("%s: %s, %s", title, s.subject(), s.onlyValue())

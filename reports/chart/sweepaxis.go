@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"strconv"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/picklock-dev/picklock/reports/stats"
 	"github.com/picklock-dev/picklock/reports/sweep"
+	"github.com/picklock-dev/picklock/reports/wording"
 )
 
 type sweepValue struct {
@@ -108,6 +110,23 @@ func (s *sweepGrid) shownValues() (valueLabels, []sweepValue) {
 		labels.ticks = append(labels.ticks, shown[i].text)
 	}
 	return labels, shown
+}
+
+// valueWords are the values of the quantity with their units.
+func (s *sweepGrid) valueWords() (words []string) {
+	for _, v := range s.values {
+		words = append(words, wording.VariedValue(wording.FullValue(s.first.Quantity, v.text)))
+	}
+	return words
+}
+
+// axisNote gives the user's formula of the horizontal axis, and the values that it hides; "" if there is none.
+func (s *sweepGrid) axisNote() string {
+	if s.Axis == nil {
+		return ""
+	}
+	return fmt.Sprintf("The horizontal axis is %s, for %s = %s.", s.FormulaWords(s.Axis.Text),
+		s.QuantityLabel(s.first.Quantity), strings.Join(s.valueWords(), ", "))
 }
 
 // risingValues is shownValues in the order of the axis, which a falling formula reverses.

@@ -52,6 +52,8 @@ type lines struct {
 	lack           string    // see lackOfIntervals
 	places         []float64 // of the quantity's values; nil if the horizontal axis shows a measure
 	quantity       string    // stands before its values in the legend, if the axis shows a formula of it
+	formulas       string    // ends the caption: what the axis and the predicted curves show
+	joined         bool      // a line stands for several with the same points
 	refusedLog     bool      // a logarithmic scale was chosen, and cannot show the values
 }
 
@@ -87,7 +89,7 @@ func (s *sweepGrid) newLines(k *sweepKind, title string, x, y axis, columns ...s
 		title: title + ": " + s.subject(), x: x, y: y,
 		rows: [][]string{
 			slices.Concat([]string{"implementation", s.first.Quantity, "figure"}, columns,
-				[]string{"runs", sweep.VariedColumns[0]}),
+				[]string{"runs", sweep.VariedColumns[0]}, besidesNames(s.first.Besides)),
 		},
 	}
 	return &lines{
@@ -103,7 +105,7 @@ func (s *sweepGrid) overQuantity(k *sweepKind, title string, y axis, measured []
 	l := s.newLines(k, title, x, y.on(yScale), k.Column, "least", "greatest", "ci_low", "ci_high")
 	l.places = places
 	if s.Axis != nil {
-		l.quantity = s.QuantityLabel(s.first.Quantity) + " = "
+		l.quantity, l.formulas = s.QuantityLabel(s.first.Quantity)+" = ", s.axisNote()
 	}
 	l.refusedLog = s.XScale == Logarithmic && !l.x.logarithmic || s.YScale == Logarithmic && !l.y.logarithmic
 	return l, places
@@ -163,7 +165,19 @@ func (p point) row(name, what string, values []string) []string {
 		what += " lower bound"
 	}
 	labels := []string{name, p.cell.Value, strings.TrimSpace(what)}
-	return slices.Concat(labels, values, []string{strconv.Itoa(p.Runs), sweep.NumberCell(p.cell.Value)})
+	return slices.Concat(labels, values, []string{strconv.Itoa(p.Runs), sweep.NumberCell(p.cell.Value)},
+		besidesValues(p.cell.Besides))
+}
+
+// besidesNames names the last columns of a CSV, which has one for each further quantity of a sweep.
+func besidesNames(besides string) []string {
+	names, _ := sweep.BesidesColumns(besides)
+	return names
+}
+
+func besidesValues(besides string) []string {
+	_, values := sweep.BesidesColumns(besides)
+	return values
 }
 
 func decimalsOf(values ...float64) (texts []string) {
@@ -192,7 +206,7 @@ func (l *lines) add(i int, look draw.LineStyle, name lineName, points []point) {
 				a.cell.SetApart == b.cell.SetApart && slices.Equal(a.flaws, b.flaws)
 		}) {
 			l.curves[k].name.whose += " = " + name.whose
-			l.curves[k].line.name = l.curves[k].name.String()
+			l.curves[k].line.name, l.joined = l.curves[k].name.String(), true
 			return
 		}
 	}
@@ -376,6 +390,7 @@ func (l *lines) fitted() (*Figure, error) {
 		l.series = append(l.series, atLeastMark)
 	}
 	l.explain(l.dodge())
+	l.caption = wording.Sentences(l.caption, l.formulas)
 	return l.Figure, nil
 }
 
@@ -408,6 +423,9 @@ func (l *lines) explain(dodged bool) {
 		both += " These values do not suit a log scale."
 	}
 	l.caption, l.note = l.caption+both, l.note+l.lack+both
+	if l.joined {
+		l.caption += ` Names joined by " = " in the legend have identical results, and share one line.`
+	}
 }
 
 // againstQuantity draws a line for each lock.
@@ -468,10 +486,7 @@ func againstThroughput(s *sweepGrid, k *sweepKind) (*Figure, error) {
 	}
 	room := max(most-least, most/5, 1e-3) / 12
 	l.x.low, l.x.high = max(least-room, 0), most+room
-	var values []string
-	for _, v := range s.values {
-		values = append(values, wording.VariedValue(wording.FullValue(s.first.Quantity, v.text)))
-	}
+	values := s.valueWords()
 	l.caption = fmt.Sprintf("Each line joins %s = %s; points are labelled where there is room. %s",
 		s.QuantityLabel(s.first.Quantity), strings.Join(values, ", "), s.percentilesNote(k))
 	f, err := l.fitted()
@@ -484,14 +499,23 @@ func againstThroughput(s *sweepGrid, k *sweepKind) (*Figure, error) {
 
 // waitDistribution draws the share of waits that ended within a time.
 func waitDistribution(s *sweepGrid, _ *sweepKind) (*Figure, error) {
-	f, all := s.at("Wait", func(c *sweep.Cell) pooled {
+	return waits(s.pooledWaits("Wait"))
+}
+
+// waitTail draws the share of waits that outlasted a time.
+func waitTail(s *sweepGrid, _ *sweepKind) (*Figure, error) {
+	return survival(s.pooledWaits("Tail of the wait"))
+}
+
+func (s *sweepGrid) pooledWaits(title string) (*Figure, []pooled) {
+	f, all := s.at(title, func(c *sweep.Cell) pooled {
 		if c.TooShortForWaits() {
 			return pooled{Histogram: &stats.Histogram{}, unfinished: &stats.Histogram{}, words: " (left out)"}
 		}
 		return pooled{Histogram: &c.Waits, unfinished: &c.Unfinished, factors: c.WaitFactors}
 	})
 	f.caption = waitsNote + f.caption
-	return waits(f, all)
+	return f, all
 }
 
 func handoffDistribution(s *sweepGrid, _ *sweepKind) (*Figure, error) {

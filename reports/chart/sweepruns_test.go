@@ -117,7 +117,7 @@ func TestCaptionGivesTheConditions(t *testing.T) {
 		}
 	}
 	if !strings.Contains(f.Caption(), "busy machine") || strings.Contains(f.Caption(), "interval=") {
-		t.Errorf("want the doubt and no options in the caption: %s", f.Caption())
+		t.Errorf("want the doubt and no shared options in the caption: %s", f.Caption())
 	}
 }
 

@@ -77,14 +77,34 @@ func Parse(text string, names []string) (Formula, error) {
 // operands has the names and constants of a formula, by the identifiers that replace them.
 type operands map[string]Formula
 
-func replaceOperands(text string, names []string) (source string, all operands, err error) {
+// Explained returns a formula with the meaning of its names, as in "2*x, where x = clock skew". It leaves out a name
+// that the formula does not use, or that is its own meaning.
+func Explained(text string, names, meanings []string) string {
+	var definitions []string
+	tokens := tokenize(text, names)
+	for i, name := range names {
+		if name != meanings[i] && slices.Contains(tokens, name) {
+			definitions = append(definitions, name+" = "+meanings[i])
+		}
+	}
+	if len(definitions) == 0 {
+		return text
+	}
+	return text + ", where " + quantity.List(definitions)
+}
+
+func tokenize(text string, names []string) []string {
 	pattern := `[\d.]+(?:[eE][-+]?\d+)?(?: ?(?:%|(?:[nuµm]?s|m|h|ppm)\b))?|[\pL_][\pL\d_]*|\S`
 	for _, name := range names {
 		pattern += "|" + regexp.QuoteMeta(name)
 	}
 	tokenizer := regexp.MustCompile(pattern)
 	tokenizer.Longest()
-	all, tokens := operands{}, tokenizer.FindAllString(text, -1)
+	return tokenizer.FindAllString(text, -1)
+}
+
+func replaceOperands(text string, names []string) (source string, all operands, err error) {
+	all, tokens := operands{}, tokenize(text, names)
 	for i, token := range tokens {
 		if operators[token] != nil || unaryFunctions[token] != nil || binaryFunctions[token] != nil ||
 			strings.Contains("(,)", token) {

@@ -13,8 +13,8 @@ import (
 
 // Axis is a formula of the first quantity, which the horizontal axis shows in its place.
 type Axis struct {
-	Label   string
-	formula formula.Formula
+	Label, Text string
+	formula     formula.Formula
 }
 
 // axisResolution is the least difference between two values on an Axis. Its inverse bounds them.
@@ -37,7 +37,8 @@ func (t *Totals) SetAxis(text string) (err error) {
 		expression = text
 	}
 	a, varied := &Axis{Label: strings.TrimSpace(cmp.Or(label, expression))}, t.Cells[0].Quantity
-	a.formula, err = formula.Parse(strings.TrimSpace(expression), []string{"x", varied})
+	a.Text = strings.TrimSpace(expression)
+	a.formula, err = formula.Parse(a.Text, []string{"x", varied})
 	if err != nil {
 		return err
 	}

@@ -3,7 +3,6 @@ package sweep
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -18,16 +17,46 @@ func (t *Totals) Conditions() string {
 	return wording.Sentences(t.Load(), t.Method())
 }
 
-// Load is the part of Conditions that a reader of a figure needs: the workload, the faults and any doubt.
+// Load is the part of Conditions that a reader of a figure needs: the workload, the faults, the polling, each
+// setting in which the locks differ, and any doubt.
 func (t *Totals) Load() string {
 	t = t.Only((*Cell).Ran)
-	return wording.Sentences(t.workloadNote(), t.faultsNote(), t.resendNote(), t.busyProfileNote())
+	differing, _ := t.serverNotes()
+	return wording.Sentences(t.workloadNote(), t.faultsNote(), t.pollingNote(), t.optionsNote("Options", t.differsIn),
+		differing, t.resendNote(), t.busyProfileNote())
 }
 
 // Method is the rest of Conditions.
 func (t *Totals) Method() string {
 	t = t.Only((*Cell).Ran)
-	return wording.Sentences(t.optionsNote(), t.tickNote(), t.windowNote(), t.capacityNote(), t.roundTripNote())
+	_, shared := t.serverNotes()
+	heading := "Options of all locks"
+	if cmp.Or(t.whole, t).OneLock() {
+		heading = "Options"
+	}
+	return wording.Sentences(t.optionsNote(heading, func(name string) bool { return !t.differsIn(name) }),
+		t.windowNote(), shared)
+}
+
+// serverNotes describes the servers and the network, and sets apart the sentences that differ between the locks.
+func (t *Totals) serverNotes() (differing, shared string) {
+	for _, note := range []func(*Totals) string{(*Totals).tickNote, (*Totals).capacityNote, (*Totals).roundTripNote} {
+		if t.differBy(note) {
+			differing = wording.Sentences(differing, note(t))
+		} else {
+			shared = wording.Sentences(shared, note(t))
+		}
+	}
+	return differing, shared
+}
+
+// differBy reports whether something else is said of one lock than of another.
+func (t *Totals) differBy(say func(lock *Totals) string) bool {
+	var texts []string
+	for _, lock := range t.Locks() {
+		texts = append(texts, say(t.Only(func(c *Cell) bool { return c.Lock == lock })))
+	}
+	return len(slices.Compact(texts)) > 1
 }
 
 // Conditions words the workload, the faults and the settings of some runs as the caption of a sweep does. The runs
@@ -38,7 +67,8 @@ func Conditions(points []measure.SweepRun) string {
 		all.count(&points[i])
 	}
 	t := all.Totals()
-	return wording.Sentences(t.workloadNote(), t.faultsNote(), t.optionsNote(), t.tickNote())
+	return wording.Sentences(t.workloadNote(), t.faultsNote(), t.pollingNote(),
+		t.optionsNote("Options", func(string) bool { return true }), t.tickNote())
 }
 
 // tickNote names a tick that is not ZooKeeper's default, since a session expires up to one tick late.
@@ -221,26 +251,6 @@ func (t *Totals) faultsText() string {
 	}
 	quoted := func(text string) string { return cmp.Or(strings.TrimSuffix(`"`+text+`"`, `""`), "none") }
 	return strings.TrimPrefix(common+"; varied from "+quoted(first)+" to "+quoted(last), "; ")
-}
-
-// optionsNote gives the options that decide a lock's timing, such as how often it polls, unless its name has them.
-func (t *Totals) optionsNote() string {
-	text := t.byLock(func(lock *Totals) string {
-		var options []string
-		if c := lock.Cells[0]; c.Workload != nil {
-			named := strings.Fields(t.Label(c.Lock, c.Lock))
-			for _, name := range slices.Sorted(maps.Keys(c.Workload.Options)) {
-				if option := name + "=" + c.Workload.Options[name]; !lock.varies(name) && !slices.Contains(named, option) {
-					options = append(options, option)
-				}
-			}
-		}
-		return strings.Join(options, " ")
-	})
-	if text == "" {
-		return ""
-	}
-	return "Options: " + text + "."
 }
 
 func (t *Totals) roundTripNote() string {

@@ -76,12 +76,12 @@ func (t *Totals) BesidesWords(besides string) string {
 	return strings.Join(parts, ", ")
 }
 
-// BesidesLabel names the values of the further quantities in a CSV file.
-func (t *Totals) BesidesLabel(besides string) string {
-	if quantity, value, _ := strings.Cut(besides, "="); t.Labels[quantity] != "" {
-		return t.Labels[quantity] + " = " + value
+// BesidesColumns splits the further quantities for a CSV file, which has a column for each.
+func BesidesColumns(besides string) (names, values []string) {
+	for name, value := range furtherQuantities(besides) {
+		names, values = append(names, name), append(values, value)
 	}
-	return besides
+	return names, values
 }
 
 // Names lists what a label can replace: locks, the first two quantities, and what is counted.

@@ -80,6 +80,7 @@ var metrics = []Metric{
 	{Name: "wait-throughput", Quantile: 500},
 	{Name: "wait-p99-throughput", Quantile: 990},
 	{Name: "wait-cdf", Heaviest: true, simulated: true},
+	{Name: "wait-tail", Heaviest: true, simulated: true},
 	{Name: "handoff", Heaviest: true, simulated: true},
 	{
 		Name: Requests, Column: "requests_per_grant",

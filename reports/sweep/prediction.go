@@ -58,6 +58,17 @@ func (t *Totals) Predict(text string) error {
 	return nil
 }
 
+// FormulaWords is a formula with the meaning of each variable that the figures call by another name.
+func (t *Totals) FormulaWords(text string) string {
+	first := t.Cells[0]
+	names, _ := first.variables()
+	words := []string{t.QuantityLabel(first.Quantity)}
+	for _, name := range names[1:] {
+		words = append(words, t.QuantityLabel(name))
+	}
+	return formula.Explained(text, names, words)
+}
+
 // LargestPrediction bounds the values of a formula.
 const LargestPrediction = 1e15
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
+	"strconv"
 
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/impl"
@@ -45,17 +45,38 @@ func workloadOf(s *scenarios.Scenario, lock impl.Entry) *measure.Workload {
 			}
 		}
 	}
-	w.Options = map[string]string{}
-	for _, knob := range lock.Knobs {
-		if _, err := time.ParseDuration(knob.Default); err == nil {
-			w.Options[knob.Name] = knob.Default
-		}
-	}
 	expectation, _ := s.Expects(lock.Name)
-	maps.Copy(w.Options, expectation.Knobs)
+	w.Options, w.Pause = optionsOf(s, lock, expectation), pauseOption(lock)
 	w.Faults = faultsOf(s, expectation)
 	w.NoResend, w.Tick = trial.LacksResends(s, lock), runner.UnusualTick(s)
 	return w
+}
+
+// optionsOf gives the value of each option in a run, since locks can also differ in their defaults.
+func optionsOf(s *scenarios.Scenario, lock impl.Entry, e scenarios.Expectation) map[string]string {
+	options := map[string]string{}
+	for _, knob := range lock.Knobs {
+		options[knob.Name] = knob.Default
+	}
+	if lock.Servers {
+		options[string(scenarios.VaryServers)] = strconv.Itoa(max(s.Servers, 1))
+	}
+	maps.Copy(options, e.Knobs)
+	return options
+}
+
+// pauseOption names the option for the first pause of a lock with a polling policy; "" for any other lock.
+func pauseOption(lock impl.Entry) string {
+	has := func(name string) bool {
+		return slices.ContainsFunc(lock.Knobs, func(k impl.Knob) bool { return k.Name == name })
+	}
+	switch {
+	case !has("jitter"):
+		return ""
+	case has("interval"):
+		return "interval"
+	}
+	return "retry"
 }
 
 // faultsOf lists the faults that a scenario states, and says from what its seeds draw others.

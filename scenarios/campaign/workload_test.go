@@ -24,7 +24,9 @@ func TestSweepRecordsItsWorkload(t *testing.T) {
 	}
 	want := &measure.Workload{
 		Work: []string{"1s", "5ms"}, Delay: []string{"1ms..2ms"}, Writes: true,
-		Options: map[string]string{"retry": "3ms", "retry-max": "160ms"},
+		Pause: "retry", Options: map[string]string{
+			"retry": "3ms", "retry-max": "160ms", "jitter": "50%", "drift": "10000", "renew": "off", "tokens": "clock",
+		},
 	}
 	if diff := cmp.Diff(want, cells[0].labels.Workload); diff != "" || !cells[0].labels.BusyProfile {
 		t.Errorf("the profile's doubt is lost, or the workload differs:\n%s", diff)

@@ -87,6 +87,13 @@ func (s sample) rows(kind string) []row {
 		return s.withThroughput(s.percentile(0.99))
 	case "wait-cdf":
 		return s.waitCurve()
+	case "wait-tail":
+		curve := s.waitCurve()
+		for _, step := range curve {
+			step["share_longer"] = 1 - step["share"]
+			delete(step, "share")
+		}
+		return curve
 	case "handoff":
 		return s.handoffs()
 	}

@@ -22,7 +22,9 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/table"
 	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/reports/sweep"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
@@ -96,6 +98,21 @@ func (h *herdCommand) setups() (setups []runner.Setup, err error) {
 	return setups, nil
 }
 
+// conditions words the workload and the options of the locks as those of a sweep over the clients.
+func (h *herdCommand) conditions(scenario *scenarios.Scenario) (string, error) {
+	// GateView takes the scenario as it is, which is how herd runs it.
+	plan := campaign.Sweep{Variations: make([][]scenarios.Variation, 1), GateView: true}
+	for _, n := range h.clients {
+		clients := scenarios.Variation{Quantity: scenarios.VaryClients, Value: strconv.Itoa(n)}
+		plan.Variations[0] = append(plan.Variations[0], clients)
+	}
+	for _, lock := range h.locks {
+		plan.Entrants = append(plan.Entrants, campaign.Entrant{Scenario: scenario, Implementation: lock})
+	}
+	points, err := plan.Points()
+	return sweep.Conditions(points), err
+}
+
 func (h *herdCommand) run(cmd *cobra.Command, _ []string) error {
 	setups, err := h.setups()
 	if err != nil {
@@ -105,9 +122,13 @@ func (h *herdCommand) run(cmd *cobra.Command, _ []string) error {
 	if err != nil {
 		return err
 	}
+	conditions, err := h.conditions(setups[0].Scenario)
+	if err != nil {
+		return cli.Internal(err)
+	}
 	curves := &chart.Curves{
 		Title: "Server load per handoff", XLabel: "clients", YLabel: "requests per handoff", LogY: true,
-		Caption: fmt.Sprintf("Counted from the first release to the last grant. Seed %d.", h.seed),
+		Caption: fmt.Sprintf("Counted from the first release to the last grant. Seed %d. %s", h.seed, conditions),
 		Table: [][]string{{
 			"implementation", "knobs", "clients", "seed", "hand_overs", "requests", "wake_ups", "requests_per_hand_over",
 			"wake_ups_per_hand_over", "mean_hand_over_s",
