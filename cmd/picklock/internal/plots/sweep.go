@@ -274,7 +274,10 @@ func (s *sweepCommand) check(cmd *cobra.Command, runs *campaign.Sweep) error {
 	for _, note := range notes {
 		cli.WriteLine(cmd.ErrOrStderr(), "note: ", note)
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return s.checkOptions(runs)
 }
 
 // plan tells the accumulator which runs to expect.

@@ -90,6 +90,36 @@ func (s *sweepCommand) entrant(word string, lock campaign.NamedLock, sweep *camp
 	return campaign.Entrant{Scenario: scenario, Implementation: entry.Name}, lock.CheckNotVaried(s.quantities())
 }
 
+// checkOptions refuses a bad value of a built-in lock's option, which would otherwise fail every run of its points.
+func (s *sweepCommand) checkOptions(runs *campaign.Sweep) error {
+	points, err := runs.Points()
+	if err != nil {
+		return err
+	}
+	names, checked := runs.Names(), map[string]bool{}
+	for _, point := range points {
+		entry, _ := runs.Locks.Lookup(point.Implementation) // the plan has found it
+		i := slices.Index(names, point.Name())
+		lock := campaign.NamedLock{Name: entry.Name, Options: map[string]string{}}
+		for _, knob := range entry.Knobs {
+			_, isSet := runs.Options[i][knob.Name]
+			if isSet || slices.Contains(s.quantities(), knob.Name) {
+				lock.Options[knob.Name] = point.Workload.Options[knob.Name]
+			}
+		}
+		if checked[lock.String()] {
+			continue
+		}
+		checked[lock.String()] = true
+		scenario := runs.Entrants[i].Scenario.WithOptions(lock.Name, lock.Options)
+		err = s.flags.In.CheckOptionsOver(runs.Transport, lock, scenario)
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // chooseMeasurement decides between a steady state and whole runs, and gives the servers their service times. The
 // scenarios of the library keep theirs, which are zero.
 func (s *sweepCommand) chooseMeasurement(cmd *cobra.Command, sweep *campaign.Sweep) error {

@@ -100,6 +100,13 @@ func (f *SearchFlags) SetOptions(c *campaign.Campaign) error {
 // CheckOptions constructs a lock once, for the first scenario that fits it. A bad option is then one usage error, and
 // not a failure of every seed.
 func (in *LockSource) CheckOptions(lock campaign.NamedLock, all ...*scenarios.Scenario) error {
+	return in.CheckOptionsOver("", lock, all...)
+}
+
+// CheckOptionsOver is CheckOptions with a transport, which an option can need; "" = the scenario's default.
+func (in *LockSource) CheckOptionsOver(
+	transport runner.Transport, lock campaign.NamedLock, all ...*scenarios.Scenario,
+) error {
 	if len(lock.Options) == 0 {
 		return nil
 	}
@@ -112,6 +119,7 @@ func (in *LockSource) CheckOptions(lock campaign.NamedLock, all ...*scenarios.Sc
 		}
 		setup := runner.Setup{
 			Scenario: idle, Implementation: lock.Name, Locks: in.Locks, Seed: 1, FixedPlan: true, WorkloadOnly: true,
+			Transport: transport,
 		}
 		if s.Cases != "" || runner.Check(setup) != nil {
 			continue
@@ -122,7 +130,7 @@ func (in *LockSource) CheckOptions(lock campaign.NamedLock, all ...*scenarios.Sc
 		} else if _, problem, bad := strings.Cut(err.Error(), declared.BadParameter); bad {
 			return cli.Usage("--impl %s: %s", lock.Name, problem)
 		} else if !entry.Library {
-			return cli.Usage("--impl: %w", err)
+			return cli.Usage("%w", err) // it names the lock and the option
 		}
 		break // the seeds report what else is wrong with a user's constructor
 	}
