@@ -87,7 +87,7 @@ func (t *Totals) pollingText() string {
 	if w == nil || w.Pause == "" {
 		return ""
 	}
-	option := func(name string) string { return cmp.Or(t.optionText(name), t.QuantityLabel(name)) }
+	option := func(name string) string { return cmp.Or(t.optionText(name), name) }
 	isSet := func(name string) bool { return t.Some(func(c *Cell) bool { return NumberOf(c.options()[name]) != 0 }) }
 	if !isSet(w.Pause) {
 		return "no pause"
@@ -105,12 +105,12 @@ func (t *Totals) pollingText() string {
 	return "a pause of " + option(w.Pause) + " that " + quantity.List(changes)
 }
 
-// LabelsNote says which lock is behind each of the user's labels.
+// LabelsNote says which lock or option is behind each of the user's labels.
 func (t *Totals) LabelsNote() string {
 	var parts []string
-	for _, lock := range t.Locks() {
-		if label := t.Label(lock, lock); label != lock {
-			parts = append(parts, fmt.Sprintf(`"%s" is %s`, label, lock))
+	for _, name := range slices.Concat(t.Locks(), slices.Sorted(maps.Keys(t.Cells[0].options()))) {
+		if label := t.Label(name, name); label != name {
+			parts = append(parts, fmt.Sprintf(`"%s" is %s`, label, name))
 		}
 	}
 	if len(parts) == 0 {

@@ -52,13 +52,13 @@ func TestCaptionHasEachSettingThatDiffers(t *testing.T) {
 	}
 	runs[1].Profile = "slow"
 	totals := totalsOf(runs)
-	totals.Labels = map[string]string{"b": "Mine"}
+	totals.Labels = map[string]string{"b": "Mine", "drift": "allowance"}
 	alone := totals.Only(func(c *Cell) bool { return c.Lock == "a" }) // as in its heat map
 	for _, test := range []struct{ text, want, not string }{
 		{totals.Load(), "Options: renew=off tokens=clock (a), renew=on (Mine).", "drift"},
 		{totals.Load(), "Service times: profile slow; none for a.", "Whole runs"},
 		{totals.Method(), "Options of all locks: drift=1.", "Service times"},
-		{totals.LabelsNote(), `"Mine" is b.`, "is a"},
+		{totals.LabelsNote(), `"Mine" is b; "allowance" is drift.`, "is a"},
 		{alone.Load(), "Options: renew=off tokens=clock.", "drift"},
 	} {
 		if !strings.Contains(test.text, test.want) || strings.Contains(test.text, test.not) {

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/impl"
@@ -65,13 +66,13 @@ func optionsOf(s *scenarios.Scenario, lock impl.Entry, e scenarios.Expectation) 
 	return options
 }
 
-// pauseOption names the option for the first pause of a lock with a polling policy; "" for any other lock.
+// pauseOption names the option for the first pause of a lock whose waiters poll; "" for any other lock.
 func pauseOption(lock impl.Entry) string {
 	has := func(name string) bool {
 		return slices.ContainsFunc(lock.Knobs, func(k impl.Knob) bool { return k.Name == name })
 	}
 	switch {
-	case !has("jitter"):
+	case !has("jitter"), strings.HasPrefix(lock.Name, "redis/pubsub"): // it polls only if its subscription fails
 		return ""
 	case has("interval"):
 		return "interval"
