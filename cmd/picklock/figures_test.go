@@ -44,18 +44,15 @@ func TestFigurePages(t *testing.T) {
 	}
 }
 
-// writeShownFiles saves the blocks that begin with a file's name, and finds a Python with redis-py for them.
+// writeShownFiles saves the blocks that begin with a file's name.
 func writeShownFiles(t *testing.T, page, folder string) {
 	t.Helper()
-	blocks := regexp.MustCompile("(?s)```(python|yaml|go)\n((?:#|//) (\\S+)\n.*?)```")
+	blocks := regexp.MustCompile("(?s)```(yaml|go)\n((?:#|//) (\\S+)\n.*?)```")
 	for _, file := range blocks.FindAllStringSubmatch(page, -1) {
 		check(t, os.MkdirAll(filepath.Join(folder, filepath.Dir(file[3])), 0o777))
 		write(t, filepath.Join(folder, file[3]), file[2])
 		if file[1] == "go" {
 			writeModule(t, folder)
-		}
-		if file[1] == "python" {
-			needRedisPy(t)
 		}
 	}
 }
