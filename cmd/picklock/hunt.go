@@ -82,6 +82,7 @@ Exit codes:
 	}
 	h.flags.Register(cmd, fmt.Sprintf("`seeds` to try, such as 1-500 (default 1-%d)", huntSeeds),
 		"`lock` to test; see \"picklock list\"", "output `directory` (default "+cli.OutputFolder+"/SCENARIO/LOCK/seed-N)")
+	h.flags.RegisterTransport(cmd)
 	h.flags.RegisterBudget(cmd)
 	h.flags.RegisterOversleep(cmd)
 	h.flags.RegisterQueue(cmd)

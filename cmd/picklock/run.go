@@ -71,6 +71,7 @@ A --budget that ends before the default seeds makes the result unknown. With
 		"used (default as many as each scenario needs)",
 		"`locks` to test, with commas (default those that the scenario names)",
 		"output `directory`, also for --resume (default "+cli.OutputFolder+")")
+	r.flags.RegisterTransport(cmd)
 	r.flags.RegisterBudget(cmd)
 	r.flags.RegisterQueue(cmd)
 	r.flags.RegisterOversleep(cmd)

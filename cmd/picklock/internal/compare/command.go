@@ -80,7 +80,6 @@ func New(in *source.LockSource) *cobra.Command {
 		"`locks` to compare, with commas, or the families "+strings.Join(table.FamilyNames(), ", ")+
 			" (default all built-in ones, or those of --in and the Locker of their server)",
 		"output `directory` (default "+cli.OutputFolder+"/compare)")
-	cmd.Flags().Lookup("transport").Hidden = true
 	cli.Parse(cmd, &c.lease, "lease", "`lease` of every lock (default 10s, or that of the lock of --in)", table.ParseLease)
 	cmd.Flags().BoolVar(&c.plots, "plots", true,
 		"also measure and plot contention and overload; --plots=false does not")
@@ -88,9 +87,6 @@ func New(in *source.LockSource) *cobra.Command {
 }
 
 func (c *command) run(cmd *cobra.Command, args []string) error {
-	if cmd.Flags().Changed("transport") {
-		return cli.Usage("--transport: compare runs each lock with its real client; leave the flag out")
-	}
 	if err := c.pointToLibraries(); err != nil {
 		return err
 	}

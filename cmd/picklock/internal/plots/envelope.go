@@ -75,6 +75,7 @@ Exit codes:
 	}
 	e.flags.Register(cmd, fmt.Sprintf("`seeds` to run at each value (default 1-%d)", envelopeSeeds),
 		"`lock` to test; see \"picklock list\"", "output `directory` (default "+cli.OutputFolder+"/SCENARIO/LOCK/envelope)")
+	e.flags.RegisterTransport(cmd)
 	e.figures.register(cmd)
 	registerGateView(cmd, &e.gateView)
 	flags := cmd.Flags()

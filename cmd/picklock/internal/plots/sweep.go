@@ -108,6 +108,7 @@ func NewSweep(in *source.LockSource) *cobra.Command {
 		steadySeeds), "`locks` to compare, with commas, or the families "+strings.Join(table.FamilyNames(), ", ")+
 		" (default those that the scenario names, or "+strings.Join(SweepLocks, ", ")+")",
 		"output `directory` (default "+cli.OutputFolder+"/sweep/SCENARIO/QUANTITY)")
+	s.flags.RegisterTransport(cmd)
 	s.flags.RegisterBudget(cmd)
 	s.figures.register(cmd)
 	s.figures.registerScales(cmd)

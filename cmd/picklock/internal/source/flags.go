@@ -43,9 +43,13 @@ func (f *SearchFlags) Register(cmd *cobra.Command, seeds, locks, out string) {
 	f.registerJobs(cmd)
 	flags.String("out", "", out)
 	f.Transport = runner.Direct
+}
+
+// RegisterTransport adds the flag --transport, to the commands that leave that choice to the user.
+func (f *SearchFlags) RegisterTransport(cmd *cobra.Command) {
 	cli.Parse(cmd, &f.Transport, "transport", "`transport` to the server: direct (fast) or wire (the real client library)",
 		runner.ParseTransport)
-	flags.Lookup("transport").DefValue = string(runner.Direct)
+	cmd.Flags().Lookup("transport").DefValue = string(runner.Direct)
 }
 
 func (f *SearchFlags) registerJobs(cmd *cobra.Command) {
