@@ -31,6 +31,25 @@ func TestHelpFits(t *testing.T) {
 	}
 }
 
+// A boolean flag is listed without a value. A word after it stays an argument, so a mistake is refused.
+func TestBooleanFlags(t *testing.T) {
+	var help strings.Builder
+	execute(t.Context(), []string{"compare", "--help"}, streams{out: &help, err: &help})
+	for _, want := range []string{"-h, --help  ", "--plots  ", "--plots=false"} {
+		if !strings.Contains(help.String(), want) {
+			t.Errorf("the help of compare lacks %q:\n%s", want, &help)
+		}
+	}
+	t.Chdir(t.TempDir())
+	for _, line := range []string{"compare --plots false", "run --twice false", "run dead-record --oversleep false"} {
+		var printed strings.Builder
+		code := execute(t.Context(), strings.Fields(line), streams{out: &printed, err: &printed})
+		if code != cli.ExitUsage {
+			t.Errorf("%s: got exit code %d, want %d:\n%s", line, code, cli.ExitUsage, &printed)
+		}
+	}
+}
+
 // givenCommands finds the commands of picklock in a document: on a line of their own and within a sentence.
 var givenCommands = regexp.MustCompile("(?m)^ {4}picklock ([a-z].*)$|`picklock ([a-z][^`]*)`")
 
