@@ -79,7 +79,6 @@ var writers = []writer{
 		[]string{"--out s.yaml"},
 	},
 	{"plot run --kind holders", []string{"picklock-out/plots/holders.svg"}, 0, []string{"--out run/history.jsonl"}},
-	{"herd --impl zk/fair --clients 2,3", []string{"picklock-out/herd/herd.csv"}, 0, nil},
 	{
 		"strategies s.yaml --impl redis/getset --strategy uniform --ranges 1 --range-size 5",
 		[]string{"picklock-out/strategies/strategies.csv"},

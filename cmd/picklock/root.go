@@ -102,7 +102,7 @@ func newRoot(std streams) *cobra.Command {
 			root.AddCommand(command)
 		}
 	}
-	for _, command := range []*cobra.Command{plots.NewHerd(), plots.NewStrategies(), source.NewWorker()} {
+	for _, command := range []*cobra.Command{plots.NewStrategies(), source.NewWorker()} {
 		command.Hidden = true
 		root.AddCommand(command)
 	}

@@ -32,7 +32,6 @@ var directoryWriters = []string{
 	"envelope envelope-clock --impl redis/getset --vary skew_timeserver=0s,20s --step 20s --seeds 1 --jobs 1",
 	"plot INPUT/run --kind holders --width 85mm",
 	"plot INPUT/sweep --kind violated",
-	"herd --impl zk/fair --clients 2,3",
 	"strategies dead-record --impl redis/getset --strategy uniform --ranges 1 --range-size 5",
 	"calibrate --budget 200ms --redis REDIS",
 }

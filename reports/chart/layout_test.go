@@ -62,7 +62,7 @@ func everyFigure(t *testing.T) map[string]*Figure {
 		X: skew, Y: PhaseAxis{Name: "lease", Duration: true}, Predicted: &PhaseBound{Factor: 1, Formula: "skew c2 = lease"},
 		Cells: []PhaseCell{{0, 1e9, 9, 0, 0}, {1e9, 1e9, 9, 4, 2}, {0, 2e9, 9, 0, 9}, {1e9, 2e9, 9, 9, 0}},
 	}))
-	curves := &Curves{XLabel: "clients", YLabel: "requests per handoff", LogY: true}
+	curves := &Curves{XLabel: "seeds", YLabel: "known bugs found"}
 	curves.Add("some/lock", 2, 3)
 	curves.Add("some/lock", 1000, 1000)
 	add("curves")(curves.Figure())

@@ -67,7 +67,7 @@ func (x *Index) figures(folder fs.FS) error {
 	}
 	for _, figures := range [][2]string{
 		{plotsFolder, plots},
-		{"herd", "Server load per handoff"},
+		{"herd", "Server load per handoff"}, // stored results of the former command
 		{"strategies", "Seeds needed by each search strategy"},
 	} {
 		for _, name := range names {

@@ -1,2 +1,2 @@
-// Package plots has the commands that measure and draw: plot, sweep, envelope, calibrate, herd and strategies.
+// Package plots has the commands that measure and draw: plot, sweep, envelope, calibrate and strategies.
 package plots

@@ -115,7 +115,7 @@ func (s *strategiesCommand) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	curves := &chart.Curves{
-		Title: "Seeds needed by each strategy", XLabel: "seeds", YLabel: "known bugs found", Steps: true,
+		Title: "Seeds needed by each strategy", XLabel: "seeds", YLabel: "known bugs found",
 		Caption: fmt.Sprintf("%s; medians of %s of seeds.", quantity.Plural(len(bugs), "known bug"),
 			quantity.Plural(s.ranges, "range")),
 		Table: [][]string{{
