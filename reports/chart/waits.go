@@ -62,7 +62,7 @@ func survival(f *Figure, all []pooled) (*Figure, error) {
 		end.Y = max(end.Y, f.y.low) // the axis has no zero
 	}
 	if unfinished {
-		const note = " A curve ends above the axis if its longer waits were unfinished."
+		const note = " A curve ends above the axis if the run ended during its longer waits."
 		f.caption, f.note = f.caption+note, f.note+note
 	}
 	return f, nil
