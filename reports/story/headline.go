@@ -29,7 +29,7 @@ var labels = map[string]string{
 	findings.KindHolderRefused:      "A holder could not release",
 	findings.KindLossUntold:         "A lost lock was not reported",
 	findings.KindNeedlessError:      "An unprovoked error",
-	findings.KindNotRenewed:         "A hold was not renewed",
+	findings.KindNotRenewed:         "A hold ended early",
 	findings.KindWrongCount:         "Client and server disagree on the hold count",
 	findings.KindFreedInside:        "An inner release freed the lock",
 	findings.KindEarlyGrant:         "Granted before the lease expired",

@@ -137,8 +137,9 @@ var (
 		About: "a loss is signalled, and no fault excuses it",
 		needs: when(has(LossSignal)),
 		Repair: &Repair{
-			steps: only("Signal a loss only after a refused renewal or at the deadline, and stop the timers of earlier holds."),
-			Why:   "A holder that is told of a loss gives up its work.",
+			steps: only("Signal a loss only after a refused renewal or at the deadline. Move the deadline with each " +
+				"successful renewal, and stop the timers of earlier holds."),
+			Why: "A holder that is told of a loss gives up its work.",
 		},
 	})
 

@@ -14,7 +14,9 @@ import (
 // notRenewed explains a renewed hold that ended before its release.
 func (a *analysis) notRenewed() []Clause {
 	holder := a.grantOf(a.v.Processes[0])
-	if holder == nil || len(holder.Writes) == 0 || a.OnZooKeeper() {
+	if holder != nil && a.OnZooKeeper() {
+		return a.endedInSession(holder)
+	} else if holder == nil || len(holder.Writes) == 0 {
 		return nil
 	}
 	a.at = min(a.at, max(holder.End, holder.Start))
@@ -55,6 +57,23 @@ func (a *analysis) endedEarly(holder *ledger.Grant, set *ledger.Version) []Claus
 	if holder.End-e.Sent > e.Sent-before.By.Sent+roundTrip {
 		return nil
 	}
+	return a.endedAfter(holder, e)
+}
+
+// endedInSession finds a hold on ZooKeeper that ended although its last heartbeat had succeeded.
+func (a *analysis) endedInSession(holder *ledger.Grant) []Clause {
+	last := ledger.Last(ledger.Filter(a.Entries, func(e *ledger.Entry) bool {
+		return e.IsRequest() && a.From(e, holder.Process) && a.InBackground(e) && holder.Start < e.Sent &&
+			e.Sent < holder.End
+	}))
+	if last == nil || last.Error != "" || !last.Answered(holder.End) {
+		return nil
+	}
+	return a.endedAfter(holder, last)
+}
+
+// endedAfter cites a successful renewal, and the loss signal or the deadline that ended the hold all the same.
+func (a *analysis) endedAfter(holder *ledger.Grant, e *ledger.Entry) []Clause {
 	clauses := []Clause{a.replied(e, holder.End)}
 	switch end := a.LastEvent(holder.End, func(x *history.Event) bool {
 		return x.Process == holder.Process && (x.F == history.Lost || x.Deadline != 0)

@@ -55,7 +55,7 @@ func unrenewed(tl *timeline.Timeline, log *timeline.Lock, f *findings.List) (lon
 				Kind: findings.KindNotRenewed, Key: log.Key, From: c.Start.Time, To: max(c.End.Time, c.Start.Time),
 			},
 				[]int{tl.Operations[c.Acquire].Ret, c.End.Position}, []int{c.Client}, "the hold of %s by %s, acquired at %s, "+
-					"ended at %s: it was not renewed although no fault had occurred", log.Key, tl.ClientName(c.Client),
+					"ended at %s, before its release, although no fault had occurred", log.Key, tl.ClientName(c.Client),
 				c.Start.Time, c.End.Time)
 		}
 	}
