@@ -9,6 +9,8 @@ import (
 	"github.com/picklock-dev/picklock/checker/explain/cause"
 	"github.com/picklock-dev/picklock/checker/facts/subject"
 	"github.com/picklock-dev/picklock/checker/facts/tolerance"
+	"github.com/picklock-dev/picklock/checker/findings"
+	"github.com/picklock-dev/picklock/checker/property/exclusion"
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
@@ -19,7 +21,7 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/gap"
 )
 
-// ConditionLines say what the pass of user-supplied locks rests on, in at most five lines for each. Locks share a line
+// ConditionLines say what the pass of user-supplied locks rests on, in a few lines for each. Locks share a line
 // if they have the same condition. There are none unless the result is a pass.
 func (s *Summary) ConditionLines() (lines []string) {
 	var texts, all []string
@@ -56,7 +58,7 @@ func (s *Summary) conditions(lock campaign.Description) []string {
 	for _, row := range rows {
 		p.leniency.Add(row.Leniency)
 	}
-	texts := []string{p.timeLimit(), p.remainingOverlaps(), p.unchecked(), p.knownFlaws(), p.unconfined()}
+	texts := []string{p.timeLimit(), p.remainingOverlaps(), p.unchecked(), p.knownFlaws(), p.warned(), p.unconfined()}
 	return slices.DeleteFunc(texts, func(text string) bool { return text == "" })
 }
 
@@ -128,12 +130,16 @@ var occasions = map[string]string{
 }
 
 // remainingOverlaps names the faults that have excused an overlap. It always names a pause, since a real holder can be
-// paused after its last look at the lock.
+// paused after its last look at the lock. Where the fix of a warning prevents the overlap, it names that.
 func (p *pass) remainingOverlaps() string {
 	after := []string{aPause}
+	var avoidable, warnings []string
 	for _, name := range p.leniency.Limitations {
-		if !slices.Contains(after, occasions[name]) {
-			after = append(after, occasions[name])
+		warning := exclusion.WarningOf(findings.Limitation{Name: name})
+		if warning == "" || scenarios.Warning(warning).IsCommon() {
+			after = appendNew(after, occasions[name])
+		} else {
+			avoidable, warnings = appendNew(avoidable, occasions[name]), appendNew(warnings, warning)
 		}
 	}
 	overlap := subject.Table[string]{
@@ -142,8 +148,34 @@ func (p *pass) remainingOverlaps() string {
 	if p.lock.Guarantees.Permits > 1 {
 		overlap = "more holders than permits remain possible"
 	}
-	return overlap + " after faults such as " + quantity.Choice(after) +
+	text := overlap + " after faults such as " + quantity.Choice(after) +
 		"; only a fencing token or an idempotent write makes that harmless"
+	if len(avoidable) > 0 {
+		text += "; " + quantity.Choice(avoidable) + " can cause that too, until you fix " + quantity.List(warnings)
+	}
+	return text
+}
+
+func appendNew(list []string, item string) []string {
+	if slices.Contains(list, item) {
+		return list
+	}
+	return append(list, item)
+}
+
+// warned names the warnings that "--strict all" would fail. A passing test lists none without -v.
+func (p *pass) warned() string {
+	var names []string
+	for _, w := range p.Warnings {
+		if w.Row.Implementation == p.lock.Name && w.Strength != decide.Common {
+			names = appendNew(names, w.Name)
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return "a warning fails nothing, and the code has " + quantity.List(names) + "; for what to change, run: " +
+		"picklock explain " + strings.Join(names, " ")
 }
 
 // unchecked lists the questions that were not asked, each with the way to ask it.
@@ -165,6 +197,8 @@ func (p *pass) unchecked() string {
 		"calls that overlap in one process (declare "+p.program.Option("Concurrent")+")")
 	add(slices.ContainsFunc(p.GapsOf(p.lock.Name), func(g decide.Gap) bool { return g.Kind == gap.NoLockKey }),
 		"the release of the lock, since its key was not found (declare the lock keys)")
+	add(isLock && !g.Renewed && p.lock.Backend == scenarios.ZooKeeperMachine,
+		"whether a hold lasts longer than a session timeout (declare "+p.program.Option("Renews")+")")
 	add(isLock && !g.SharedHandle, "threads that share one lock object (declare "+p.program.Option("SharedHandle")+")")
 	add(isLock && g.Renewed && strings.HasPrefix(p.lock.Name, "node/"),
 		"an abort of the call's signal after lock has returned")

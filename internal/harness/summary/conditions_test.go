@@ -60,6 +60,35 @@ func TestConditionsApplyToTheProgram(t *testing.T) {
 	}
 }
 
+func TestAPassNamesItsWarnings(t *testing.T) {
+	s := passOf("TestLock", impl.Guarantees{}, campaign.Tally{
+		Leniency: tally.Leniency{Limitations: []string{"eviction", "pause", "stale-session"}},
+	})
+	for name, strength := range map[string]decide.Strength{"stale-session": decide.Serious, "no-lock-delay": decide.Common} {
+		s.Warnings = append(s.Warnings, decide.Warning{Defect: decide.Defect{Name: name, Row: s.Rows[0]}, Strength: strength})
+	}
+	got := strings.Join(s.ConditionLines(), "\n") + "\n"
+	for _, want := range []string{
+		"a pause of the process or an evicted key; only a fencing token",
+		"a network fault can cause that too, until you fix stale-session\n",
+		"picklock explain stale-session\n",
+	} {
+		if !strings.Contains(got, want) || strings.Contains(got, "no-lock-delay") {
+			t.Errorf("got:\n%swant %q, and not no-lock-delay", got, want)
+		}
+	}
+}
+
+func TestAPassOnZooKeeperSaysIfLongHoldsWereNotChecked(t *testing.T) {
+	for _, renews := range []bool{false, true} {
+		s := passOf("TestLock", impl.Guarantees{Renewed: renews}, campaign.Tally{})
+		s.Locks[0].Backend = scenarios.ZooKeeperMachine
+		if got := strings.Join(s.ConditionLines(), "\n"); strings.Contains(got, "declare `Renews`") == renews {
+			t.Errorf("Renews is %v, and want it asked for only if it is missing; got:\n%s", renews, got)
+		}
+	}
+}
+
 func TestAPassSaysThatNothingWasConfined(t *testing.T) {
 	for _, c := range []struct {
 		confined, unconfinable bool
