@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
@@ -36,6 +37,8 @@ func (c *driver) answer(q survey.Request) (reply survey.Reply, err error) {
 			NoKey: noKey, NoLeaks: noKey && c.policy.options.MaySkip, WorksOnce: c.footprint.onlyCall != nil,
 			Recovery: c.entry.Recovery, LongestLease: c.footprint.locks.LongestLease(c.entry.Lease),
 		}
+	case survey.Patience:
+		reply.Waited, err = s.measurePatience(e.Cases()[q.Case])
 	case survey.Period:
 		reply.Period, err = s.surveyPeriods()
 	default:
@@ -69,6 +72,7 @@ func (s *baseRunner) takeSteps(base plan.StepCase) (facts survey.BaseRunFacts, e
 	// A run that the code has ended, by a panic or an unsupported command, reports that itself.
 	ranOut := rec.outcome.Err == nil && rec.unsupported == "" && (r.steps.full() || r.world.Now() >= r.scenario.Until)
 	facts.Cut, facts.InCall = r.steps.full(), ranOut && inCall(rec.history, plan.Actor)
+	facts.Informed = tally.LeniencyOf(rec.history.Events, nil).Informed
 	// A thread of Python cannot be cancelled, and a function in Node need not take a signal.
 	if s.entry.Guest && base.Disturbance() == plan.Stop && base.Step.Kind == plan.WorkStep {
 		facts.NoCancel = new(slices.ContainsFunc(rec.history.Events, func(e history.Event) bool {

@@ -28,6 +28,8 @@ const mostLogged = 3000
 // stepLog follows the actor of a base run. A nil log records nothing.
 type stepLog struct {
 	lines plan.StepKind // see Enumeration.Lines
+	// witness, if set, sees the messages of the run.
+	witness sim.Witness
 
 	requests []loggedRequest
 	counts   map[requestPlace]int
@@ -56,8 +58,11 @@ type loggedSite struct {
 
 func (l *stepLog) full() bool { return max(len(l.requests), l.others) > mostLogged }
 
-// follow notes the lines at which the actor's threads can stall.
+// follow adds the witness to a run, and notes the lines at which the actor's threads can stall.
 func (l *stepLog) follow(r *run) {
+	if l != nil && l.witness != nil {
+		r.world.AddWitness(l.witness)
+	}
 	if l == nil || l.lines == 0 {
 		return
 	}

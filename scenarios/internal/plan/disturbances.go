@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/picklock-dev/picklock/checker/facts/tolerance"
 )
 
 // disturbance is a row of the table that every step meets.
@@ -17,6 +19,8 @@ type disturbance struct {
 	reveals, races bool
 	// costsLease says that the actor lives on, and may have lost its lease.
 	costsLease bool
+	// holdsOn has the actor work for as long as it may.
+	holdsOn bool
 	// eachCall has a case for each of a job's calls as the rival.
 	eachCall bool
 	// faultFree says that it only orders calls and requests.
@@ -42,7 +46,7 @@ const expireSession, evictKeys = "expire session of", "evict * on server"
 const anyAction = RequestStep | StoreStep | WorkStep
 
 // disturbances has those without a fault first: their counterexamples are the simplest.
-var disturbances = slices.Concat(withoutFault(orderings), laterDisturbances)
+var disturbances = slices.Concat(withoutFault(orderings), laterDisturbances, deadlineDisturbances)
 
 func withoutFault(table []disturbance) []disturbance {
 	for i := range table {
@@ -133,6 +137,10 @@ var laterDisturbances = []disturbance{
 	},
 	{name: "held-up", at: RequestStep, needs: only(jobWithTTL, afterGrant), apply: holdUp},
 	{name: "split", at: RequestStep, needs: only(firstRole, asksAllServers), apply: splitVotes},
+	{
+		name: "held-up-briefly", at: RequestStep, needs: only(jobWithTTL, afterGrant, hasSlack), holdsOn: true,
+		apply: holdUpBriefly,
+	},
 }
 
 func only(all ...precondition) []precondition { return all }
@@ -241,6 +249,20 @@ func holdUp(s *script, at *Step) {
 	s.inject("cut %s-server for %s silent %s", Actor, s.lease+s.lease/10, at.before())
 	s.cue = "in section of " + Actor
 	s.lasts(at, 2*s.outage) // TCP's next retransmission can take as long again
+}
+
+// hasSlack is true of a job whose longest work fits into its lease.
+func hasSlack(e *Enumeration, _ StepCase) bool {
+	return e.Version > 6 && e.lock.Job.Longest < e.lock.lease
+}
+
+// holdUpBriefly delays a request just until the longest work no longer fits into the lease, by twice the checker's
+// tolerance. A partition would last until TCP's next retransmission, by when the client may have given up.
+func holdUpBriefly(s *script, at *Step) {
+	delay := s.lease - s.long + 2*tolerance.Clock(s.lease)
+	s.inject("delay %s of %s by %s", at.Request, Actor, delay)
+	s.cue, s.rivalDelay = at.before(), s.lease+s.gap/2
+	s.lasts(at, delay+s.long)
 }
 
 func isLock(e *Enumeration, _ StepCase) bool { return e.style.ends && !e.lock.IsJob() }

@@ -210,6 +210,9 @@ func (e *Enumeration) script(c StepCase) *script {
 		s.ownWork, s.rivalWork = s.long, s.long
 		s.horizon += s.long
 	}
+	if c.Step != nil && (c.disturbance.holdsOn || c.use != nil && c.use.holdsOn) {
+		s.holdOn()
+	}
 	if c.Step != nil && c.Step.Kind == LineStep && c.Step.Phase == BeforeWork {
 		s.ownWork = s.gap / 4 // the release overtakes a thread that the acquire has started
 	}

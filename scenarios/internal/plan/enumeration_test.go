@@ -46,9 +46,17 @@ func TestEveryDisturbanceMakesAFile(t *testing.T) {
 	}
 	read := Step{Role: "winner", Name: "GET", Kind: RequestStep, Request: "acquire #2", Leased: true, Begin: 1}
 	onThree := impl.Entry{Library: true, Backend: scenarios.RedisMachine, Guarantees: enumeratedJob}
-	writeCases(t, onThree, &Survey{Version: SurveyVersion, Steps: []Step{grant, read}}, met)
-	if len(met) != len(disturbances)+len(uses)+1 {
-		t.Errorf("the cases have the disturbances and uses %v", met)
+	onThree.Guarantees.Job.Longest /= 2
+	writeCases(t, onThree, &Survey{Version: SurveyVersion, Informed: true, Steps: []Step{grant, read}}, met)
+	for _, d := range disturbances {
+		if !met[d.name] {
+			t.Errorf("no case has the disturbance %s", d.name)
+		}
+	}
+	for _, u := range uses {
+		if !met["+"+u.name] {
+			t.Errorf("no case has the use %s", u.name)
+		}
 	}
 }
 
@@ -66,9 +74,8 @@ func writeCases(t *testing.T, entry impl.Entry, survey *Survey, met map[string]b
 		if names[c.Name()] = true; err != nil {
 			t.Errorf("%s: %v", c.Name(), err)
 		}
-		for part := range strings.SplitSeq(c.Disturbance(), "+") {
-			met[part] = true
-		}
+		disturbance, use, _ := strings.Cut(c.Disturbance(), "+")
+		met[disturbance], met["+"+use] = true, true
 	}
 	if len(names) != s.Seeds {
 		t.Errorf("%d seeds on %s have %d names", s.Seeds, entry.Backend, len(names))

@@ -83,7 +83,7 @@ type role struct {
 func alone(s *script) { s.call(Actor, s.ownWork) }
 
 func working(s *script) {
-	s.call(Actor, s.long)
+	s.call(Actor, max(s.long, s.ownWork))
 	s.horizon += s.long
 }
 

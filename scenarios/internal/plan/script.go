@@ -43,6 +43,8 @@ type script struct {
 	faults   []string
 	// horizon is by when the role has taken its steps.
 	horizon, heal, until, midnight time.Duration
+	// calm is when the disturbances are over.
+	calm time.Duration
 
 	// The rival calls rivalDelay after the trigger cue, and works for rivalWork.
 	cue                   string
@@ -116,7 +118,18 @@ func (s *script) behind(work time.Duration) {
 }
 
 // lasts moves the heal behind a disturbance that begins at a step.
-func (s *script) lasts(at *Step, span time.Duration) { s.heal = max(s.heal, at.End+span+s.lease/4) }
+func (s *script) lasts(at *Step, span time.Duration) {
+	s.calm = max(s.calm, at.End+span)
+	s.heal = max(s.heal, s.calm+s.lease/4)
+}
+
+// holdOn has a job do its longest work. The holder of a lock works until it is told to stop, for three leases at most.
+func (s *script) holdOn() {
+	s.ownWork = s.long
+	if !s.lock.IsJob() {
+		s.ownWork = 2 * s.outage
+	}
+}
 
 // hold keeps the actor at a step for a moment, in which others can act.
 func (s *script) hold(at *Step) {

@@ -29,6 +29,8 @@ type Survey struct {
 	Exits bool `json:"exits,omitzero"`
 	// Periods is empty if no case calls a job as a period begins.
 	Periods Periods `json:"periods,omitzero"`
+	// Informed says that a holder has a deadline or a loss signal.
+	Informed bool `json:"informed,omitzero"`
 	// NoCancel says that a cancellation does not reach the job.
 	NoCancel bool `json:"no_cancel,omitzero"`
 	// NoLeaks says that a lock which is left behind cannot be told from a call that has nothing to do.
@@ -48,7 +50,7 @@ type Survey struct {
 }
 
 // SurveyVersion is that of new surveys.
-const SurveyVersion = 6
+const SurveyVersion = 7
 
 // Step is a point of the program at which a disturbance can meet it.
 type Step struct {
@@ -77,6 +79,8 @@ type Step struct {
 	InCall bool `json:"in_call,omitzero"`
 	// Returned is when the actor's last call had returned, if the step comes after that.
 	Returned time.Duration `json:"returned,omitzero"`
+	// Tolerates is how late the reply to a grant or a renewal may be. It is 0 for other steps, and until it is measured.
+	Tolerates time.Duration `json:"tolerates,omitzero"`
 	// Begin and End are its times in the base run. They size a case; its disturbance is tied to the step itself.
 	Begin time.Duration `json:"begin"`
 	End   time.Duration `json:"end"`

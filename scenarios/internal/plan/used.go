@@ -8,8 +8,8 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
-// use is a way to repeat some cases with an actor that is no longer new. Code that works only once, such as a flag that
-// is never reset, passes all other cases.
+// use is a way to repeat some cases, with a past or a sequel. Code that works only once, such as a flag that is never
+// reset, passes all cases whose actor is new.
 type use struct {
 	name string
 	// disturbances names those of the cases that are repeated.
@@ -17,6 +17,8 @@ type use struct {
 	needs        []precondition
 	// past comes before the role. It gets the actor's first work, and returns for how long that lasts.
 	past func(s *script, first *Step) time.Duration
+	// holdsOn is as in a disturbance.
+	holdsOn bool
 	// sequel follows the disturbance.
 	sequel func(*script, StepCase)
 }
@@ -32,6 +34,7 @@ var uses = []use{
 		name: "left-alone", needs: only(runsForEver), sequel: stopTheOthers,
 		disturbances: []string{"lost-reply", "error-reply", "pause", "lease-lost", "partition", "expires-waiting"},
 	},
+	thenPartition,
 }
 
 func (e *Enumeration) usedCases(cases []StepCase) (used []StepCase) {

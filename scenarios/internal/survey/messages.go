@@ -17,6 +17,7 @@ type Stage int
 const (
 	Footprint   Stage = iota // the preliminary runs, which find the lock keys
 	Undisturbed              // a base run for each role
+	Patience                 // one for each grant or renewal, whose reply is held back until the client gives up
 	Disturbed                // one for each case in which the program may take new steps
 	Period                   // the runs that find out how a job can wait for its next period
 	done
@@ -35,6 +36,8 @@ type Reply struct {
 	Footprint FootprintFacts `json:",omitzero"`
 	BaseRun   BaseRunFacts   `json:",omitzero"`
 	Period    PeriodFacts    `json:",omitzero"`
+	// Waited is for how long the client waited for a reply before it gave up; 0 if it did not.
+	Waited time.Duration `json:",omitzero"`
 }
 
 // FootprintFacts are explained in [plan.Survey].
@@ -51,6 +54,8 @@ type BaseRunFacts struct {
 	Steps []Step
 	// Cut says that the run used up its requests, and InCall that it ended by a limit while the actor was in a call.
 	Cut, InCall bool
+	// Informed says that a holder had a deadline or a loss signal.
+	Informed bool
 	// NoCancel says that the work went on although the call was cancelled. It is nil if the run did not test that.
 	NoCancel *bool
 }

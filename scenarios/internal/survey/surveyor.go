@@ -115,6 +115,8 @@ func (s *Surveyor) needs(i int, c plan.StepCase) bool {
 		return i == 0
 	case Undisturbed:
 		return true
+	case Patience:
+		return c.MeasuresPatience() && !s.result.Spins
 	case Disturbed:
 		return c.Reveals() && !s.result.Spins
 	default:
@@ -127,8 +129,8 @@ func (s *Surveyor) fail(err error) {
 	why, _, _ := strings.Cut(err.Error(), "\n")
 	s.result.Survey = s.before
 	s.result.Failure = cmp.Or(s.before.Failure, why)
-	if s.stage == Disturbed {
-		s.begin(Period)
+	if s.stage == Patience || s.stage == Disturbed {
+		s.begin(s.stage + 1)
 	} else {
 		s.begin(done)
 	}
@@ -144,6 +146,9 @@ func (s *Surveyor) join(base plan.StepCase, a answer) error {
 		f := a.Footprint
 		v.Version, v.Edition, v.Recovery, v.LongestLease = plan.SurveyVersion, plan.Edition, f.Recovery, f.LongestLease
 		v.NoKey, v.NoLeaks, s.worksOnce = f.NoKey, f.NoLeaks, f.WorksOnce
+	case s.stage == Patience:
+		v.Steps = slices.Clone(v.Steps) // the earlier stages' result must stay as it is
+		v.NotePatience(base.Step, a.Waited)
 	case s.stage == Period:
 		v.Period, v.Exits, v.Periods = a.Period.Period, a.Period.Exits, a.Period.Periods
 		for _, step := range a.Period.Steps {
@@ -160,6 +165,7 @@ func (s *Surveyor) joinBaseRun(base plan.StepCase, run BaseRunFacts) {
 	for _, step := range run.Steps {
 		s.add(base, step)
 	}
+	v.Informed = v.Informed || run.Informed && base.Step == nil
 	v.Unfinished = v.Unfinished || run.InCall && v.MustReturn(base)
 	if run.Cut {
 		v.Cut++

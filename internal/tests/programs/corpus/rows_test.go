@@ -17,7 +17,7 @@ func allRows() []row {
 		formsRows, kindRows, operationRows, scenarioRows, conditionRows, defectsRows, trialRows, guestRows, guestJobRows,
 		names, rules, misleading, extremeRows, jobRows, jobMarginRows, stepRows, handlerRows, loopRows, reachRows,
 		callErrorRows, lockKeyRows, usedRows, faultlessRows, headlineRows, activityRows, unprovokedRows, overdueRows,
-		unhelpedRows, premiseRows,
+		unhelpedRows, premiseRows, deadlineRows,
 	)
 }
 

@@ -47,7 +47,8 @@ var contextRenewal = &design{name: "context-renewal", lock: func(bug string) pic
 	}}
 }}
 
-// readingJob reads a key between the grant and the work, and waits for that reply for longer than its lease.
+// readingJob reads a key between the grant and the work, and waits for that reply for longer than its lease. With
+// the bug "starts late" it works whenever the reply comes, and with "waits too long" if the lease is not over by then.
 var readingJob = &design{name: "job-reading", function: func(bug, name string) (impl.Entry, error) {
 	job := picklock.Job{Lease: jobLease, Longest: jobLease / 2}
 	job.New = func(m *picklock.Machine) (func(context.Context) error, error) {
@@ -65,7 +66,8 @@ func (b *billing) readFirst(ctx context.Context) error {
 	}
 	defer b.release(ctx, owner)
 	err = b.db.Exists(ctx, "suspended").Err()
-	if err != nil || b.bug != "starts late" && time.Since(asked) > jobLease*2/5 {
+	limit := map[string]time.Duration{"": jobLease * 2 / 5, "waits too long": jobLease}
+	if err != nil || b.bug != "starts late" && time.Since(asked) > limit[b.bug] {
 		return err
 	}
 	return b.m.Work(ctx)
