@@ -88,7 +88,7 @@ func aside(name string) string { return "true" + strings.ToUpper(name[:1]) + nam
 func rewrite(src fs.FS) (map[string][]byte, error) {
 	files := map[string][]byte{}
 	all := map[string][]change{}
-	for _, p := range []patch{{changes, added}, turns, skipping, process, preemption(), sharing, sockets} {
+	for _, p := range []patch{{changes, added}, turns, mapOrder, skipping, process, preemption(), sharing, sockets} {
 		for name, text := range p.added {
 			files[name] = []byte(text)
 		}

@@ -11,10 +11,6 @@ var turns = patch{
 			{name: "gosched_m", was: "func(gp *g)", first: "yieldTurn(gp)"},
 			{name: "goexit0", was: "func(gp *g)", first: "gp.bubble.passTurn()"},
 		},
-		"runtime/rand.go": {{
-			name: "maps_rand", was: "func() uint64", // where the iteration of a map starts
-			first: "if b := getg().bubble; b != nil { return uint64(b.now) * 0x9e3779b97f4a7c15 >> 32 }",
-		}},
 		"runtime/runtime2.go": {{name: "g", field: "awaitsTurn bool; parkUnlock func(*g, unsafe.Pointer) bool"}},
 		"runtime/sema.go": {{
 			name: "internal_sync_nanotime", was: "func() int64", // when a mutex enters starvation mode
