@@ -74,13 +74,9 @@ func (w writeWatcher) lockKeys(machine *redis.Machine) snapshot {
 }
 
 // failed gives the benefit of the doubt to a lock that fails with a command that no known release has, unless it has
-// chosen such a release: the command may be that of a module or of a newer server.
+// chosen a release: the command may be that of a module or of a newer server.
 func (w writeWatcher) failed(c *client, err error) {
-	if !redis.Lacks(err.Error()) {
-		return
-	}
-	version, _ := redis.ParseVersion(w.run.entry.ServerVersion) // the server has started with it
-	if !version.KnowsAllCommands() {
+	if w.run.entry.ServerVersion == "" && redis.Lacks(err.Error()) {
 		c.do(func() { w.run.unsupported("Redis", "a command of the lock: "+err.Error()) })
 	}
 }

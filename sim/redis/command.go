@@ -1,7 +1,6 @@
 package redis
 
 import (
-	"cmp"
 	"strconv"
 	"strings"
 
@@ -265,12 +264,6 @@ func init() {
 			}
 			commands[cmd.name] = cmd
 			commands[strings.ToUpper(cmd.name)] = cmd
-		}
-	}
-	for _, missing := range missingOptions {
-		for name := range strings.FieldsSeq(missing.commands) {
-			cmd := cmp.Or(commands[name], subcommands[name])
-			cmd.run = missing.guard(name, cmd.run)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package redis
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/alicebob/miniredis/v2"
 	miniserver "github.com/alicebob/miniredis/v2/server"
@@ -211,7 +212,7 @@ func (c *conn) admit(args []string) (cmd *command, refusal string, redirected bo
 		return nil, refusal, false
 	}
 	if !cmd.arityFits(len(args)) || cmd.name == "zrank" && len(args) > 3 && !c.version().has(702, 702) {
-		return cmd, errArity(cmd.name), false
+		return cmd, c.checkRefusal(cmd, args, errArity(cmd.name)), false
 	}
 	if !c.server.usage.accessedData && c.port != nil {
 		c.server.usage.accessedData = cmd.spec.first > 0 || cmd.runsScript()
@@ -238,7 +239,15 @@ func (c *conn) cannotServe(refusal string) string {
 
 // performCall is perform for a command of a client or its script. Unlike one that restores data, it counts in INFO.
 func (c *conn) performCall(cmd *command, args []string) {
+	start := len(c.out)
 	c.perform(cmd, args)
+	if c.failedSince(start) {
+		refusal, _, _ := strings.Cut(string(c.out[start+1:]), "\r\n")
+		if checked := c.checkRefusal(cmd, args, refusal); checked != refusal {
+			c.out = c.out[:start]
+			c.writeError(checked)
+		}
+	}
 	life := &c.server.life
 	if life.calls == nil {
 		life.calls = map[*command]int64{}

@@ -98,7 +98,7 @@ func (in *interpreter) request(L *lua.LState) (cmd *command, words []string, ref
 	case cmd == nil:
 		refusal = errScriptUnknown
 	case !cmd.arityFits(len(words)):
-		refusal = errScriptArity
+		refusal = in.nested.checkRefusal(cmd, words, errScriptArity)
 	case cmd.is(flagNoScript), cmd.is(flagBlocks) && !in.version.has(702, 702):
 		refusal = errScriptDenied
 	case in.readOnly && (cmd.is(flagWrite) || slices.Contains(mayReplicate, cmd.name)):

@@ -1,6 +1,7 @@
 package redis
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -45,6 +46,8 @@ func (c *conn) resolve(args []string) (cmd *command, refusal string) {
 		refusal = errNoCluster
 	case known && s.in(v), dotted && slices.Contains(bundledModules, module):
 		c.server.unsupported("the command " + title(clip(name, 40)))
+	case v.isNewerThanSimulation() && !strings.Contains(name, "|"): // clients try subcommands on each connection
+		c.server.unsupported("the command " + title(clip(name, 40)) + v.mayHave())
 	}
 	return nil, refusal
 }
@@ -66,6 +69,7 @@ var missingOptions = []missingOption{
 	{"client|kill client|list", "NAME IDLE FLAGS LIB-NAME LIB-VER DB CAPA IP NOT-TYPE NOT-ID NOT-USER NOT-ADDR " +
 		"NOT-LADDR NOT-NAME NOT-FLAGS NOT-LIB-NAME NOT-LIB-VER NOT-DB NOT-CAPA NOT-IP", never, 900},
 	{"copy", "DB", 700, 702},
+	{"exec", "IFEQ IFNE NX XX", never, 902},
 	{"hscan", "NOVALUES", 704, 800},
 	{"zscan", "NOSCORES", never, 800},
 	{"zinter zinterstore zunion zunionstore", "COUNT", 808, never},
@@ -78,21 +82,38 @@ var missingOptions = []missingOption{
 	{"xinfo|stream", "FULL", 700, 702},
 }
 
-// guard wraps a handler so that a request that has the option and fails is reported.
-func (m missingOption) guard(name string, run handler) handler {
-	return func(c *conn, args []string) {
-		start := len(c.out)
-		if run(c, args); !c.failedSince(start) || !c.version().has(m.redis, m.valkey) {
-			return
+// unknownForm matches the errors with which a command rejects arguments that it does not know.
+var unknownForm = regexp.MustCompile(`^(?i)ERR (syntax error|wrong number of arg|invalid condition|` +
+	`(unknown|unsupported|unrecognized) [a-z ]*(option|argument))`)
+
+// lackedOption names what a refused request uses that the real server has, or may have; "" if that would refuse it too.
+func (v Version) lackedOption(cmd *command, args []string, refusal string) string {
+	options := args[min(len(args), either(cmd.name == "exec", 1, 2)):] // after the key or the subcommand
+	for _, m := range missingOptions {
+		if !v.has(m.redis, m.valkey) || !slices.Contains(strings.Fields(m.commands), cmd.name) {
+			continue
 		}
 		for option := range strings.FieldsSeq(m.options) {
-			if indexOf(args[2:], option) >= 0 {
-				c.out = c.out[:start]
-				c.refuseUnsupported("the option " + option + " of " + title(name))
-				return
+			if indexOf(options, option) >= 0 {
+				return "the option " + option + " of " + title(cmd.name)
 			}
 		}
 	}
+	if v.isNewerThanSimulation() && !cmd.runsScript() && unknownForm.MatchString(refusal) {
+		return "this form of " + title(cmd.name) + v.mayHave()
+	}
+	return ""
+}
+
+// checkRefusal returns the error of a request. If the real server may accept the request, it reports that, and returns
+// an error that says so.
+func (c *conn) checkRefusal(cmd *command, args []string, refusal string) string {
+	feature := c.version().lackedOption(cmd, args, refusal)
+	if feature == "" {
+		return refusal
+	}
+	c.server.unsupported(feature)
+	return errUnsupported + feature
 }
 
 // failedSince reports whether the reply that begins at start is an error.

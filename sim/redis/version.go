@@ -37,9 +37,15 @@ func ParseVersion(text string) (Version, error) {
 
 var versionSyntax = regexp.MustCompile(`^([a-z]+)[ :-]+(\d\.\d\d?)(?:\.(\d\d?))?$`)
 
-// KnowsAllCommands reports whether a command that the simulated server refuses as unknown is so on the real one too.
-// It knows those up to Redis 8.8 and Valkey 9.1.
-func (v Version) KnowsAllCommands() bool { return v.release != 0 && !v.since(809, 902) }
+// isNewerThanSimulation reports whether the real server may have commands and options that this package has never heard
+// of. It knows those up to Redis 8.8 and Valkey 9.1.
+func (v Version) isNewerThanSimulation() bool { return v.since(809, 902) }
+
+// mayHave completes the name of a feature that is not known for such a release.
+func (v Version) mayHave() string {
+	return fmt.Sprintf(", which %s %d.%d may have and %s lacks", v.flavour(), v.release/100, v.release%100,
+		either(v.valkey, "9.1", "8.8"))
+}
 
 // never is the release of a feature that a flavour does not have.
 const never = 9999
