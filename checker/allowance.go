@@ -14,8 +14,8 @@ type allowance struct {
 	combine func(a, b time.Duration) time.Duration
 	// floor says that the length is a least bound, and no addition.
 	floor bool
-	// prolongs says that clients are still waiting meanwhile, so that the run goes on for as much longer.
-	prolongs bool
+	// prolongs reports whether the run goes on for as much longer while clients still wait; nil = never.
+	prolongs func(*history.Header) bool
 	applies  func(*history.Header) bool // nil = to every lock
 }
 
@@ -23,15 +23,20 @@ func longest(a, b time.Duration) time.Duration { return max(a, b) }
 
 func total(a, b time.Duration) time.Duration { return a + b }
 
+func always(*history.Header) bool { return true }
+
+// gatesUserCode reports whether a run decides a pass of user-supplied code, which must not end before its bound.
+func gatesUserCode(h *history.Header) bool { return h.Opaque && h.HelpsHolders() }
+
 // allowances is the only place that lengthens the liveness bound.
 var allowances = []allowance{
 	// Both count from the heal, so a client waits for the later one.
-	{causes: []string{history.AllowTimeout, history.AllowRetransmission}, combine: longest, prolongs: true},
+	{causes: []string{history.AllowTimeout, history.AllowRetransmission}, combine: longest, prolongs: always},
 	// One sleep is enough, because the retry then finds the faults gone.
-	{causes: []string{history.AllowBackOff}, combine: longest, prolongs: true},
-	{causes: []string{history.AllowRecovery}, combine: longest, prolongs: true},
-	{causes: []string{history.AllowPolling}, combine: longest, prolongs: true},
-	{causes: []string{history.AllowSetBack}, combine: total},
+	{causes: []string{history.AllowBackOff}, combine: longest, prolongs: always},
+	{causes: []string{history.AllowRecovery}, combine: longest, prolongs: always},
+	{causes: []string{history.AllowPolling}, combine: longest, prolongs: always},
+	{causes: []string{history.AllowSetBack}, combine: total, prolongs: gatesUserCode},
 	// The grace of the suite, which user-supplied locks run, covers these messages already.
 	{
 		causes: []string{history.AllowOverdue}, combine: longest,
@@ -70,7 +75,7 @@ func BoundsOf(h *history.Header, events []history.Event) Bounds {
 		case a.applies != nil && !a.applies(h):
 		case a.floor:
 			floor = max(floor, lengths[k])
-		case a.prolongs:
+		case a.prolongs != nil && a.prolongs(h):
 			b.Liveness, b.Overtime = b.Liveness+lengths[k], b.Overtime+lengths[k]
 		default:
 			b.Liveness += lengths[k]

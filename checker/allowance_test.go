@@ -27,6 +27,9 @@ func TestBoundsFollowFromAllowances(t *testing.T) {
 		"steps back add up": {
 			events: []allowed{{history.AllowSetBack, s}, {history.AllowSetBack, 2 * s}}, want: Bounds{8 * s, 5 * s},
 		},
+		"they prolong a gate of user code": {
+			opaque: true, events: []allowed{{history.AllowSetBack, 20 * s}}, want: Bounds{25 * s, 30 * s},
+		},
 		"a retransmission": {events: []allowed{{history.AllowRetransmission, s}}, want: Bounds{6 * s, 6 * s}},
 		"a timeout beside a retransmission": {
 			events: []allowed{{history.AllowTimeout, 2 * s}, {history.AllowRetransmission, 3 * s}}, want: Bounds{8 * s, 8 * s},
