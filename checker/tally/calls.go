@@ -39,6 +39,8 @@ type Calls struct {
 	ResultInLock bool `json:"result_in_lock,omitempty"`
 	// LoopTimedOnce says that a draft's work is in a loop, and took time for only one item.
 	LoopTimedOnce bool `json:"loop_timed_once,omitempty"`
+	// Stubs says that a draft has replaced parts of the application by stubs.
+	Stubs bool `json:"stubs,omitempty"`
 }
 
 // LockKey is a key or node of an application's lock, or a family of them.
@@ -117,6 +119,7 @@ func (c *Calls) Add(next *Calls) {
 	}
 	c.ResultInLock = c.ResultInLock || next.ResultInLock
 	c.LoopTimedOnce = c.LoopTimedOnce || next.LoopTimedOnce
+	c.Stubs = c.Stubs || next.Stubs
 	c.Invariant.Evaluations += next.Invariant.Evaluations
 	c.Invariant.Reading += next.Invariant.Reading
 	c.Invariant.Ignored = cmp.Or(c.Invariant.Ignored, next.Invariant.Ignored)

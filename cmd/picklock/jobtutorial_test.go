@@ -74,7 +74,10 @@ func TestJobTutorial(t *testing.T) {
 		t.Errorf("a job without a mark gives:\n%s", printed)
 	}
 	fixed = patched(fixed, blocks["diff"][1])
-	step(fixed, job, command+" --seeds 1-2", cli.ExitExpected)
+	printed = step(fixed, job, command+" --seeds 1-2", cli.ExitExpected)
+	if !strings.Contains(printed, "has a stub for a database") {
+		t.Errorf("the pass of a draft does not name its stubs:\n%s", printed)
+	}
 
 	slow := strings.Replace(job, "longest = 120", "longest = 600", 1)
 	printed = step(fixed, slow, command+" job-longest", cli.ExitViolation)

@@ -36,9 +36,8 @@ const (
 	NeverCompletes = "never-completes"
 	LeaseDiffers   = "lease-differs"
 
-	PrivateDatabase       = "private-database"
-	InvariantIgnored      = "invariant-ignored"
-	InvariantReadsNothing = "invariant-reads-nothing"
+	PrivateDatabase  = "private-database"
+	InvariantIgnored = "invariant-ignored"
 )
 
 // doubts places those of all applications.

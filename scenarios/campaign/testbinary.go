@@ -67,6 +67,8 @@ type Description struct {
 	Draft string `json:",omitempty"`
 	// DefaultLease says that the lock declares no lease, so Lease is the default of its language.
 	DefaultLease bool `json:",omitempty"`
+	// MayRepeat says that a job has stated 0 as its period. In Go and Java that cannot be told from the default.
+	MayRepeat bool `json:",omitempty"`
 }
 
 // DescriptionOf describes a lock with its number of servers and its lease.

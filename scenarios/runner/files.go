@@ -96,6 +96,7 @@ func (d *applicationData) report(calls *tally.Calls) {
 	changedBy := map[string]string{}
 	for _, p := range d.processes {
 		calls.LoopTimedOnce = calls.LoopTimedOnce || p.LoopTimedOnce()
+		calls.Stubs = calls.Stubs || p.HasStubs()
 		for _, change := range p.Changes() {
 			if first, changed := changedBy[change.Path]; !changed {
 				changedBy[change.Path] = p.machine

@@ -17,6 +17,8 @@ type Application struct {
 	IgnoredInvariant string
 	// LoopTimedOnce reports whether the process has had work in a loop that takes time for only one item.
 	LoopTimedOnce func() bool
+	// HasStubs reports whether the process runs the application as a draft does, with stubs.
+	HasStubs func() bool
 }
 
 // FileChange is a change of one private file.

@@ -43,7 +43,9 @@ func (o Options) requireDeclarations(rows []*campaign.Row) {
 			continue
 		}
 		own := Of(rows, lock.Name)
-		if err := cmp.Or(checkDraft(lock), CheckRenewal(o.LongHolds[lock.Name], lock), checkCleanUp(own, lock)); err != nil {
+		err := cmp.Or(checkDraft(lock), CheckRenewal(o.LongHolds[lock.Name], lock), checkCleanUp(own, lock),
+			checkInvariant(own))
+		if err != nil {
 			leaveUnknown(own[0], campaign.KindUntested, err.Error())
 		}
 	}
@@ -71,6 +73,16 @@ func checkDraft(lock campaign.Description) error {
 		return nil
 	}
 	return errors.New("a draft cannot pass: " + lock.Draft)
+}
+
+// checkInvariant keeps a job from passing if its invariant has only seen the memory of one process.
+func checkInvariant(rows []*campaign.Row) error {
+	if !ReadsNoData(rows) {
+		return nil
+	}
+	return errors.New("the invariant never read m.store or a server, so it cannot see what other machines did: keep " +
+		"the data that it checks in m.store, or move an assertion about one process into the call and remove or " +
+		"rename invariant")
 }
 
 // checkCleanUp returns an error if a lock declares that it cleans up, and its fixed lease made every scenario for that

@@ -22,6 +22,9 @@ func TestInvariantThatReadsNoDataIsNotChecked(t *testing.T) {
 		if slices.Contains(g.Checked, checker.Invariant) != want || len(g.Checked)+len(g.NotExercised) != 1 {
 			t.Errorf("with %d evaluations that read data: %+v", reading, g)
 		}
+		if err := checkInvariant([]*campaign.Row{row}); (err == nil) != want {
+			t.Errorf("with %d evaluations that read data, the objection to a pass is %v", reading, err)
+		}
 	}
 }
 

@@ -75,7 +75,7 @@ func GuaranteesOf(rows []*campaign.Row) Guarantees {
 	}
 	g := Guarantees{terms: termsOf.For(SubjectOf(rows))}
 	for _, sum := range sums {
-		if sum.Property == checker.Invariant && readsNoData(rows) {
+		if sum.Property == checker.Invariant && ReadsNoData(rows) {
 			sum.Unchallenged = sum.Holds
 		}
 		switch {
@@ -89,8 +89,8 @@ func GuaranteesOf(rows []*campaign.Row) Guarantees {
 	return g
 }
 
-// readsNoData reports whether an invariant was watched, and never looked at what the calls of other machines change.
-func readsNoData(rows []*campaign.Row) bool {
+// ReadsNoData reports whether an invariant was watched, and never looked at what the calls of other machines change.
+func ReadsNoData(rows []*campaign.Row) bool {
 	var all tally.Calls
 	for _, row := range rows {
 		if row.Calls != nil {

@@ -83,6 +83,7 @@
 //	work WORK CALL <STACK>        the application enters the stand-in for its work
 //	effect WORK CALL <STACK>      the same for a single write, which is short and never fails
 //	item WORK CALL <STACK>        the same for one item of a draft's work
+//	stubbed 0                     a draft replaces parts of the application by stubs
 //	looped 0                      the work is in a loop, and is sent as an effect after the first item
 //	ignored 0                     the work was given a signal to stop, and the job does not declare stops
 //	leave WORK                    it ends that early

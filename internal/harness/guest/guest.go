@@ -179,6 +179,7 @@ func (g *Guest) listLocks() error {
 		entry.Guest, entry.Confined = true, d.Confined
 		description := campaign.DescriptionOf(entry, d.Servers, d.withDefaults().Lease)
 		description.Draft, description.DefaultLease = d.leftToDo(), d.Lease == 0
+		description.MayRepeat = d.job.Every == 0 && slices.Contains(d.stated, "every")
 		description.Unconfinable = d.Confined && !g.launch.Confinement.Guarded
 		entry.OwnSession = true
 		g.Locks = append(g.Locks, Lock{entry, description})

@@ -87,11 +87,11 @@ type InvariantUse struct {
 // whyOwn says why the member is the job's own; "" if it may be the option.
 func (u InvariantUse) whyOwn() string {
 	switch {
-	case u.UsesStore: // the store is as new as the option
+	case u.UsesStore, !u.Called:
 		return ""
 	case u.Evaluated && !u.ReadsData && !u.Refused:
-		return "it reads neither m.store nor the server"
-	case u.Called && !u.Holds: // such as an assertion that the caller has the lock
+		return "the job calls it, and it reads neither m.store nor the server"
+	case !u.Holds: // such as an assertion that the caller has the lock
 		return "the job calls it, and it does not hold after calls that are made one at a time"
 	}
 	return ""

@@ -19,10 +19,11 @@ import (
 var invariantCases = map[string]struct{ isOption, told bool }{
 	"Job": {}, "Own": {},
 
-	"Arguments": {false, true}, "Property": {false, true}, "Memory": {false, true}, "Text": {false, true},
+	"Arguments": {false, true}, "Property": {false, true}, "CalledMemory": {false, true},
 	"CalledFalse": {false, true}, "CalledText": {false, true}, "CalledStatic": {false, true},
 
 	"Called": {true, true}, "Server": {true, true}, "Misspelled": {true, true}, "File": {true, true},
+	"Memory": {true, true}, "Text": {true, true},
 	"Store": {true, false}, "Handler": {true, false}, "Option": {true, false},
 }
 
@@ -62,14 +63,13 @@ func TestMemberNamedInvariant(t *testing.T) {
 
 // privateFileCases have the file that makes the result unknown, or else the doubt.
 var privateFileCases = map[string]struct{ file, doubt string }{
-	"Job": {}, "OpenUnread": {}, "Logs": {}, "DatabaseUnchanged": {},
+	"Job": {}, "OpenUnread": {}, "Logs": {}, "DatabaseUnchanged": {}, "Unchanged": {},
 
 	"Reads": {file: "data/real.txt"}, "Exists": {file: "data/done"}, "Lists": {file: "data/c1"},
 	"Removes": {file: "data/real.txt"}, "Open": {file: "data/real.txt"}, "Exits": {file: "data/real.txt"},
 	"DatabaseRead": {file: "data/app.db"}, "DatabaseWithLog": {file: "data/app.db"},
 
-	"Unchanged": {doubt: ci.InvariantReadsNothing},
-	"Database":  {doubt: ci.PrivateDatabase}, "DatabaseUnread": {doubt: ci.PrivateDatabase},
+	"Database": {doubt: ci.PrivateDatabase}, "DatabaseUnread": {doubt: ci.PrivateDatabase},
 }
 
 func TestPrivateFiles(t *testing.T) {

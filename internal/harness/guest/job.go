@@ -70,6 +70,7 @@ func (m *machine) newApplication(d *declaration) (*handle, error) {
 	}
 	m.dataSink().Constructed(declared.Application{
 		Changes: m.fileChanges, IgnoredInvariant: d.ignoredInvariant, LoopTimedOnce: m.loopTimedOnce.Load,
+		HasStubs: m.hasStubs.Load,
 	})
 	m.guest.mutex.Lock()
 	defer m.guest.mutex.Unlock()

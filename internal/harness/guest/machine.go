@@ -43,6 +43,7 @@ type machine struct {
 	isApplication bool
 	exited        atomic.Bool
 	loopTimedOnce atomic.Bool
+	hasStubs      atomic.Bool
 	works         map[int64]context.CancelFunc // that are under way
 	workFailed    bool                         // the scenario has had one fail
 
@@ -241,6 +242,8 @@ func (m *machine) perform(a *action, now time.Time) {
 		m.standIn.(declared.SignalSink).SignalIgnored()
 	case "looped":
 		m.loopTimedOnce.Store(true)
+	case "stubbed":
+		m.hasStubs.Store(true)
 	case "lockkey":
 		m.on.LockKeys(a.text)
 	case "drafted":

@@ -58,8 +58,8 @@ var shapes = map[string]string{
 	"backoff": "i", "point": "it", "return": "iwt", "until": "in", "token": "in", "lost": "i",
 	"job": "it", "leader": "it", "work": "ind", "leave": "i", "duty": "id", "access": "inwtved",
 	"effect": "ind", "item": "ind", "looped": "i", "lockkey": "it", "drafted": "it", "alive": "iw", "ignored": "i",
-	"misused": "itd",
-	"log":     "it", "raised": "itd", "abort": "iwtd", "refuse": "itd", "unloaded": "itd", "idle": "i",
+	"misused": "itd", "stubbed": "i",
+	"log": "it", "raised": "itd", "abort": "iwtd", "refuse": "itd", "unloaded": "itd", "idle": "i",
 	"busy": "i", "broken": "i", "blocked": "id", "starving": "id", "resumed": "i",
 }
 

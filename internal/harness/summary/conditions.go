@@ -156,9 +156,14 @@ func (p *pass) unchecked() string {
 	}
 	g, isJob, isLock := p.lock.Guarantees, p.subject == subject.Job, p.subject == subject.Lock
 	handler := declared.OptionsOf(g.Job)
-	add(isJob && g.Job.Every == 0 && !handler.MaySkip,
-		"whether a second machine repeats the work after the first has finished (if the job is periodic, declare "+
-			p.program.Option("Every")+")")
+	repeats := "whether a second machine repeats the work after the first has finished"
+	if !p.lock.MayRepeat {
+		repeats += " (if the work must run at most once in a period, declare " + p.program.Option("Every") + ")"
+	}
+	add(isJob && g.Job.Every == 0 && !handler.MaySkip, repeats)
+	add(!handler.Invariant && slices.ContainsFunc(p.rows, hasStubs),
+		"stale data, such as a read before the lock is taken, since the draft has a stub for a database, and that "+
+			"stores nothing (keep the data in m.store, and add an invariant)")
 	add(g.Job.Every > 0 && !handler.Invariant,
 		"whether a fault makes the job repeat its work in one period, for example a crash just after the work")
 	add(isJob && handler.MaySkip && !handler.Concurrent,
@@ -213,6 +218,8 @@ func (p *pass) unconfined() string {
 	}
 	return ""
 }
+
+func hasStubs(row *campaign.Row) bool { return row.Calls != nil && row.Calls.Stubs }
 
 func hasExpectedViolation(row *campaign.Row) bool {
 	return len(row.Expectation.Find)+len(row.Expectation.Allow)+len(row.Known) > 0 &&

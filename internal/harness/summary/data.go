@@ -14,13 +14,9 @@ func dataDoubts(calls *tally.Calls) (all []ci.Doubt) {
 			strings.Join(calls.PrivateDatabases, ", ") + ", and none saw the changes of another; if they share that data " +
 			"in production, keep it in m.store"})
 	}
-	switch invariant := calls.Invariant; {
-	case invariant.Ignored != "":
+	if why := calls.Invariant.Ignored; why != "" {
 		all = append(all, ci.Doubt{Kind: ci.InvariantIgnored, Text: "no invariant was checked: the member of that name " +
-			"is taken as a helper, since " + invariant.Ignored + "; rename it if it is one, and correct it if not"})
-	case invariant.Evaluations > 0 && invariant.Reading == 0:
-		all = append(all, ci.Doubt{Kind: ci.InvariantReadsNothing, Text: "the invariant read neither m.store nor the " +
-			"server; each machine has its own memory, so keep the data that it checks in m.store"})
+			"is taken as a helper, since " + why + "; rename it if it is one, and correct it if not"})
 	}
 	return all
 }

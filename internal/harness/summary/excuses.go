@@ -8,6 +8,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/facts/subject"
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
@@ -22,7 +23,7 @@ func Invariant(rows []*campaign.Row) (lines []string) {
 			}
 		}
 	}
-	if invariant.Holds+invariant.Unknown > 0 {
+	if invariant.Holds+invariant.Unknown > 0 && !decide.ReadsNoData(rows) {
 		lines = append(lines, fmt.Sprintf("the invariant held in %s; a fault excused it in %d, and %d had no result",
 			quantity.Plural(invariant.Holds, "run"), invariant.Exempted, invariant.Unknown-invariant.Exempted))
 	}

@@ -115,7 +115,7 @@ def conclude(winner: Trial, rival: Trial | None, looped: Trial | None) -> Findin
         found.notes += [f"not loaded: {text.removeprefix(os.getcwd() + '/')}" for text in unloaded[:3]]
     has_period = any(option.startswith("every") for option, _ in found.options)
     if not has_period and not _is_handler(winner.draft.target, lock.name if lock else ""):
-        question = "FILL IN: the seconds from one run to the next, such as 86400; 0 if it is not periodic"
+        question = "FILL IN: must the work run at most once in a period? If so, its seconds, such as 86400; else 0"
         found.options.append(("every = None", question))
     for name in winner.draft.target.other_clients:
         advice = "" if lock else '; if it has the lock, "picklock init python --job" writes a test to fill in'

@@ -15,6 +15,7 @@ class Application:
     def __init__(self, behavior: hooks.Hooks, root: str) -> None:
         self._hooks, self._root = behavior, root
         scheduler.machine.may_be_made_up = hooks.may_be_made_up
+        scheduler.machine.send("stubbed 0")
 
     def work(self, call: str) -> None:
         self._hooks.work.add(self._checked(call))
