@@ -64,7 +64,8 @@ const (
 
 // The kinds of incidents that only a warning reports.
 const (
-	KindLeftover     = "leftover"      // something remains of a call or a hold that has ended
-	KindNeedlessWait = "needless-wait" // a caller loses time or its turn, without a fault
-	KindStoppedWork  = "stopped-work"  // a job stops its own work, without a fault
+	KindLeftover       = "leftover"        // something remains of a call or a hold that has ended
+	KindEndlessRenewal = "endless-renewal" // requests go on for a hold that has ended
+	KindNeedlessWait   = "needless-wait"   // a caller loses time or its turn, without a fault
+	KindStoppedWork    = "stopped-work"    // a job stops its own work, without a fault
 )

@@ -72,9 +72,10 @@ var labels = map[string]string{
 	findings.KindDutyAfterStop:   "A stopped loop did the duty",
 	findings.KindNoDuty:          "Nobody leads",
 
-	findings.KindLeftover:     "Something was left behind",
-	findings.KindNeedlessWait: "A needless wait",
-	findings.KindStoppedWork:  "Long work can never finish",
+	findings.KindLeftover:       "Something was left behind",
+	findings.KindEndlessRenewal: "A renewal does not end",
+	findings.KindNeedlessWait:   "A needless wait",
+	findings.KindStoppedWork:    "Long work can never finish",
 
 	lockcode.Panic:     "The lock's code failed",
 	lockcode.Exit:      "The lock's code failed",

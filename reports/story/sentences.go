@@ -303,6 +303,14 @@ var sentences = map[cause.Fact]sentence{
 	cause.RenewedUnheld: {say: func(w wording) string {
 		return w.say("%s wrote to it at %s, when its client had no hold", w.Request, w.Request.Time)
 	}},
+	cause.BesideRelease: {say: func(w wording) string {
+		return w.say("a background request that %s sent at %s was under way when it released", w.Request.Client,
+			w.Request.Sent)
+	}},
+	cause.SentAfterEnd: {weight: 1, say: func(w wording) string {
+		return w.say("a call of %s returned at %s, and by %s that machine had sent %s for %s in the background",
+			w.Request.Client, w.Clause.Event.Time, w.Request.Sent, quantity.Plural(w.Count, "more request"), w.Value)
+	}},
 	cause.OtherKey: {say: func(w wording) string {
 		return w.say("%s wrote %s, and %s wrote %s", w.Other, w.short(w.Member), w.Request, w.Value)
 	}},

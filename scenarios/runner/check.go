@@ -90,7 +90,8 @@ func (c *testCase) warn(rec *recording) {
 		History: rec.history, Scenario: c.scenario, Requests: rec.requests,
 		Observed: c.footprint.Observed, Growth: rec.growth, Inspected: c.inspected(), LateSignal: rec.lateSignal,
 		Candidates: c.footprint.locks.Candidates, Leftovers: rec.leftovers, BlockedLoop: rec.blockedLoop,
-		Hindered: rec.hindered, Overdue: rec.overdue,
+		Sealed:   rec.recovery.sealed,
+		Hindered: rec.hindered, Overdue: rec.overdue, RepeatedInVain: rec.repeatedInVain,
 		Overslept: rec.oversleptAt >= 0 && !timesLock(c.scenario),
 	}
 	rec.warnings = warning.Find(seen)

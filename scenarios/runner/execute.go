@@ -87,6 +87,8 @@ type recording struct {
 	// hindered are the machines with an open call that a fault still affected at the end.
 	hindered []string
 	overdue  []warning.OverdueCall
+	// repeatedInVain is as in warning.Recording.
+	repeatedInVain []int64
 	// blockedLoop is nil unless a guest's event loop was blocked.
 	blockedLoop *sim.BlockedLoop
 	// oversleptAt is when a waiter of the workload last began to oversleep.
@@ -146,6 +148,9 @@ func (r *run) execute(t *testing.T) *recording {
 	}
 	r.measureLoad(o)
 	r.backend.finish()
+	if traffic := r.recorder.traffic; traffic != nil {
+		rec.repeatedInVain = traffic.repeatedInVain
+	}
 	rec.history, rec.requests, rec.blocked = &r.recorder.history, r.recorder.log.All, result.Blocked
 	return rec
 }

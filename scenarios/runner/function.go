@@ -64,8 +64,8 @@ type functionCall struct {
 	cancelled bool // by a fault
 
 	enteredStandIn, workSucceeded bool
-	// metLock says that its machine has sent a request for a lock key during the call.
-	metLock bool
+	// lockRequests counts the requests for a lock key that its machine has sent during the call.
+	lockRequests int
 	// wroteUntested says that it has written a key which is known neither as a lock nor as data.
 	wroteUntested bool
 

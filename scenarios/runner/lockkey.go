@@ -39,7 +39,7 @@ func (r *run) noteWrite(by *client, key string) {
 
 // noteLockRequest tells the calls of a machine that it has sent a request which reads or writes the lock.
 func (r *run) noteLockRequest(by *client) {
-	r.forCallsOf(by, func(call *functionCall) { call.metLock = true })
+	r.forCallsOf(by, func(call *functionCall) { call.lockRequests++ })
 }
 
 // forCallsOf visits the latest call of each thread on a client's machine.
@@ -55,7 +55,7 @@ func (r *run) forCallsOf(by *client, visit func(*functionCall)) {
 // but has written a key that no experiment has met, its lock may have a name that the patterns lack.
 func (r *run) doubtLockKeys(call *functionCall) {
 	events := r.recorder.history.Events
-	if call.metLock || !call.wroteUntested || len(events) == 0 {
+	if call.lockRequests > 0 || !call.wroteUntested || len(events) == 0 {
 		return
 	}
 	if traffic := events[len(events)-1].Traffic; traffic == nil || !traffic.Unanswered {

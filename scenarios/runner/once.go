@@ -64,5 +64,5 @@ func (c *client) noteReturn(call *functionCall, err error) {
 
 // markReturn says in the return of a call whether it has had nothing to do with the lock.
 func (r *run) markReturn(call *functionCall, e *history.Event) {
-	e.Aside = r.policy.options.MaySkip && r.footprint.known() && !call.metLock
+	e.Aside = r.policy.options.MaySkip && r.footprint.known() && call.lockRequests == 0
 }

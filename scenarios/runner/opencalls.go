@@ -36,6 +36,8 @@ type openCall struct {
 	served time.Duration
 	// silences counts the searches that have found a moment at which nothing worked for it.
 	silences int
+	// lockRequests is that of its job's call at the end of the workload.
+	lockRequests int
 }
 
 // awaitOpenCalls lets the world go on. Open calls are overdue if all of them outlast the patience or the events.
@@ -98,11 +100,31 @@ func (r *run) awaitOpenCalls() {
 				return broken() || r.runaway.allSteps > lastEvent+roundEvents || !call.IsUnderWay()
 			})
 		}
+		if call.silences < len(searches) && r.pollsAfterWork(call, broken) { // its limit may lie beyond the events
+			continue
+		}
 		if !broken() && call.IsUnderWay() && !call.by.calls.Dead && call.served <= r.world.Now() {
 			r.recorder.history.Events[call.Index-1].Endless = true
 			r.recorder.history.Header.Checks.OpenFor = waited
 		}
 	}
+}
+
+// pollsAfterWork reports whether a job's call has worked, no longer asks for the lock, and still sleeps or sends
+// requests. It looks through the next events for that.
+func (r *run) pollsAfterWork(call openCall, stop func() bool) bool {
+	job := call.by.function
+	if job == nil || call.Kind != faults.Release || job.lockRequests > call.lockRequests {
+		return false
+	}
+	sent, lastEvent := call.Own, r.runaway.allSteps+routineEvents
+	polls := func() bool {
+		return call.Own > sent || call.by.process.LastTimer(openCallHorizon, false) > r.world.Now()
+	}
+	r.world.RunUntil(r.world.Now()+roundHorizon, func() bool {
+		return stop() || polls() || r.runaway.allSteps >= lastEvent
+	})
+	return polls()
 }
 
 // noteCallsThatWentOn tells the explanation which calls of a job were only asleep: they have worked since.
@@ -146,7 +168,11 @@ func (r *run) openCalls() (open []openCall) {
 	}
 	for _, c := range r.clients {
 		if call := c.calls.Latest(); call != nil && call.Index > 0 && call.IsUnderWay() && !c.calls.Dead {
-			open = append(open, openCall{Call: call, by: c})
+			next := openCall{Call: call, by: c}
+			if c.function != nil {
+				next.lockRequests = c.function.lockRequests
+			}
+			open = append(open, next)
 		}
 	}
 	return open

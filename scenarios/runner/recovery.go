@@ -14,6 +14,7 @@ type recovery struct {
 	leftOut string // why it was not made
 	// begun says that the run's hash is sealed, recorded that the check's calls are in the history.
 	begun, recorded, complete bool
+	sealed                    time.Duration // when it began
 	end                       time.Duration // of those calls
 	exercised                 []string      // probes
 	failure                   *failure
@@ -66,6 +67,7 @@ func (r *run) seal() {
 		return
 	}
 	r.world.Seal(r.recordsRecovery)
+	r.recording.recovery.sealed = r.world.Now()
 	r.recording.recovery.begun, r.recording.recovery.recorded = true, r.recordsRecovery
 	if r.recorder.log.Keeps, r.recorder.closed = false, !r.recordsRecovery; !r.recordsRecovery {
 		r.finishEvidence()

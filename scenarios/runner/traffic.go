@@ -17,6 +17,8 @@ type trafficRecorder struct {
 	calls map[int]*requests.Watch // by process
 	holds []uninformedHold
 	lease time.Duration
+	// repeatedInVain is as in warning.Recording.
+	repeatedInVain []int64
 }
 
 // uninformedHold is a hold with neither a deadline nor a loss signal.
@@ -96,6 +98,9 @@ func (t *trafficRecorder) event(e *history.Event) {
 }
 
 func (t *trafficRecorder) returned(e *history.Event, watch *requests.Watch) {
+	if watch.RepeatedInVain() {
+		t.repeatedInVain = append(t.repeatedInVain, e.Index)
+	}
 	granted := watch.Granted() // Summary forgets the requests that were answered
 	sum := t.Summary(watch)
 	acquired := e.Type == history.OK && (e.F == history.Acquire || e.F == history.TryAcquire)

@@ -180,6 +180,9 @@ func (a *analysis) find() []Clause {
 	if a.v.Overdue != nil {
 		return a.overdue()
 	}
+	if a.v.Kind == findings.KindEndlessRenewal {
+		return a.endlessRenewal()
+	}
 	return a.subject.find(a)
 }
 

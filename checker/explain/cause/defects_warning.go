@@ -31,8 +31,8 @@ var (
 	WarnSelfBlocking = define(Kind{
 		Name: "self-blocking",
 		Repair: &Repair{
-			steps: only("Treat a [key] that has your own token as a successful acquire."),
-			Why:   "The client resends a request whose reply was lost, and the second attempt meets the key of the first.",
+			steps: only("Keep one token for all attempts, and treat a [key] that has it as a successful acquire."),
+			Why:   "A client or a retry repeats a request whose reply was lost, and then meets the key of the first attempt.",
 		},
 	})
 
@@ -270,8 +270,9 @@ var (
 	WarnEndlessRenewal = define(Kind{
 		Name: "endless-renewal",
 		Repair: &Repair{
-			steps: only("Stop the renewer at the release, and when the server says that the hold is gone."),
-			Why:   "Each such hold leaves a renewer that loads the server until its process ends.",
+			steps: only("Stop the renewer at the release, even in the middle of a renewal, and when the server says that the " +
+				"hold is gone."),
+			Why: "Each such hold leaves a renewer that loads the server until its process ends.",
 		},
 	})
 

@@ -76,6 +76,10 @@ func (d *Data) diagnose(v checker.Violation, c *Cause) {
 		c.Flaw = &c.Kind.flaw
 	}
 	r := &run{Facts: d.Facts(Violated{Violation: v}, *c), explained: *c, at: StateTime(v)}
+	if r.Has(SentAfterEnd) {
+		c.Flaw = RenewerOutlivesHold
+		return
+	}
 	if d.header.Function() != "" || len(v.Processes) == 0 || r.Has(Aborted, Starved, Overdue, ContextEnded) {
 		return
 	}

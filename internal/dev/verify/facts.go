@@ -271,6 +271,17 @@ var checks = map[cause.Fact]func(claim) bool{
 		return c.renews(c.request) && c.sentBy(c.request) && len(c.request.Changes) == 0 && gone &&
 			c.position(c.by) < c.position(c.request) && c.request.Arrived != 0 && c.request.Arrived < c.To && c.heldUntil()
 	},
+	cause.BesideRelease: func(c claim) bool {
+		return c.inBackground(c.request) && c.Event.F == history.Release && c.request.Client == c.Event.Node &&
+			c.request.SentAfter < c.Event.Index && c.request.Arrived > c.invocation(c.Event).Time
+	},
+	cause.SentAfterEnd: func(c claim) bool {
+		sent := slices.DeleteFunc(c.entries(), func(e *evidence.Entry) bool {
+			return !isRequest(e) || e.Client != c.Event.Node || !c.inBackground(e) || e.SentAfter < c.Event.Index ||
+				!slices.Contains(words(e), c.key)
+		})
+		return slices.Contains(sent, c.other) && slices.Contains(sent, c.request) && len(sent) >= c.Count
+	},
 	cause.RenewedUnheld: func(c claim) bool {
 		return len(c.request.Changes) > 0 && !c.heldBySender()
 	},

@@ -297,6 +297,15 @@ func (w *Watch) Granted() (latest time.Duration) {
 	return latest
 }
 
+// RepeatedInVain reports whether a request that gave a lock key its TTL got no reply, and the same command for that
+// machine's key was then answered and set no TTL.
+func (w *Watch) RepeatedInVain() bool {
+	i := slices.IndexFunc(w.exchanges, func(x *exchange) bool { return x.leases && x.failed() })
+	return i >= 0 && slices.ContainsFunc(w.exchanges[i+1:], func(later *exchange) bool {
+		return later.command == w.exchanges[i].command && later.OwnKey && !later.failed() && !later.leases
+	})
+}
+
 // Earlier lists those from before the watch that have failed.
 func (w *Watch) Earlier() []history.Attempt {
 	return slices.DeleteFunc(attemptsOf(w.earlier), func(a history.Attempt) bool { return !a.Failed })

@@ -18,6 +18,9 @@ func ofJob(r *Recording) []Finding {
 	if text := ignoredLoss(r); text != "" {
 		found = append(found, Finding{Name: scenarios.IgnoredLoss, Text: text})
 	}
+	if text := selfBlockingJob(r); text != "" {
+		found = append(found, Finding{Name: scenarios.SelfBlocking, Text: text})
+	}
 	return found
 }
 

@@ -42,8 +42,18 @@ var leftoverSentences = [...]string{
 	Requests: "%s still sent %s at %v for a hold that had ended several leases before",
 }
 
-func leftOnServer(w *workload) *checker.Violation   { return w.leftover(Key, Node, Watch) }
-func endlessRenewal(w *workload) *checker.Violation { return w.leftover(Requests) }
+func leftOnServer(w *workload) *checker.Violation { return w.leftover(Key, Node, Watch) }
+
+// shownLeases is for how long after the end of a hold its counterexample follows the renewals.
+const shownLeases = 2
+
+func endlessRenewal(w *workload) *checker.Violation {
+	v := w.leftover(Requests)
+	if v != nil {
+		v.Kind, v.To = findings.KindEndlessRenewal, max(v.To, min(v.To+shownLeases*w.Scenario.Lease, w.Sealed))
+	}
+	return v
+}
 
 // leftover shows the first one of some kinds, from its origin to the end of the calls that left it.
 func (w *workload) leftover(kinds ...LeftoverKind) *checker.Violation {

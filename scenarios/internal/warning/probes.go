@@ -115,14 +115,3 @@ func fragileRenewal(r *Recording) (string, Site) {
 	return fmt.Sprintf("the hold of %s ended at %v after one failed renewal, although the server was reachable",
 		holder.node, millis(end)), Site{Client: holder.node, At: end - 1}
 }
-
-func selfBlocking(r *Recording) (string, Site) {
-	if calls := r.acquires(); r.faulty() && len(calls) > 0 {
-		c := calls[0]
-		if took := c.returned - c.called; took > r.Scenario.Lease*expiryPercent/100 {
-			return fmt.Sprintf("after a lost reply and a retry by the client, %s waited %v for a lock that nobody else wanted",
-				c.node, millis(took)), Site{Call: c.index, At: c.called + took/2}
-		}
-	}
-	return "", Site{}
-}

@@ -31,12 +31,16 @@ type Recording struct {
 	Candidates []string
 	// Leftovers are what the audit after the run has found.
 	Leftovers []Leftover
+	// Sealed is when the audit or the recovery check began. A counterexample can show nothing after that.
+	Sealed time.Duration
 	// Overslept says that a waiter of the workload was made late, other than sparingly in a warning's own scenario.
 	Overslept bool
 	// Hindered are the machines with an open call that lacked a reply at the end, or had a dead connection.
 	Hindered []string
 	// Overdue are the other open calls for which the run has waited in vain.
 	Overdue []OverdueCall
+	// RepeatedInVain are the indexes of the results of calls for which requests.Watch.RepeatedInVain was true.
+	RepeatedInVain []int64
 	// BlockedLoop is nil unless a guest's event loop was blocked.
 	BlockedLoop *sim.BlockedLoop
 }

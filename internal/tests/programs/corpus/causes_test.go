@@ -17,6 +17,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/explain/ledger"
 	"github.com/picklock-dev/picklock/internal/dev/verify"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
+	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -46,6 +47,20 @@ func checkCause(t *testing.T, res *result) {
 	}
 	if again, found := res.Find(res.choice.Wanted()); !found || again.Defect.Source != res.choice.Defect.Source {
 		t.Errorf("the defect is not found again by its name: %+v", again.Defect)
+	}
+}
+
+// checkCauseOfRenewals checks the facts of an endless renewal against the run.
+func checkCauseOfRenewals(t *testing.T, res *result) {
+	t.Helper()
+	if !res.passes() || res.Evidence == nil {
+		return
+	}
+	if incident, has := res.Incidents[scenarios.EndlessRenewal]; has {
+		explained := cause.Join(res.Timeline, res.Timeline.Header.Lock, res.Evidence).Explain(incident)
+		if err := verify.Cause(res.Timeline, res.Evidence, explained.Clauses); err != nil {
+			t.Error(err)
+		}
 	}
 }
 

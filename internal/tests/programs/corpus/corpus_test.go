@@ -64,6 +64,7 @@ func testRows(t *testing.T, chosen func(row) bool) {
 		}
 		r.snapshot(t, l, res)
 		checkCause(t, res)
+		checkCauseOfRenewals(t, res)
 		if err := verify.Overlaps(res.Outcome); err != nil {
 			t.Error(err)
 		}
@@ -99,7 +100,7 @@ func (r row) differences(res *result) (wrong []string) {
 	}
 	expect(res.defect == r.defect || r.defect == "" && res.passes(), "the defect is %q, want %q", res.defect, r.defect)
 	expect(res.blames == r.blames, "it blames %q, want %q", res.blames, r.blames)
-	expect(r.says == "" || res.violated &&
+	expect(r.says == "" || strings.Contains(res.incidentStory(r.warning), r.says) || res.violated &&
 		strings.Contains(res.story()+artifact.Fix(res.Outcome, res.choice, res.defect), r.says), "it does not say %q", r.says)
 	expect(r.violates == "" || res.violates(r.violates), "%s is not violated", r.violates)
 	expect(r.warning == "" || res.warning(r.warning) != "", "the warning %s is not raised", r.warning)
@@ -123,6 +124,18 @@ func (r row) differences(res *result) (wrong []string) {
 		expect(len(others) == 0, "the correct lock raises the warnings %v", others)
 	}
 	return wrong
+}
+
+// incidentStory is the counterexample of a warning; "" if it has none.
+func (res *result) incidentStory(name scenarios.Warning) string {
+	if !res.passes() {
+		return ""
+	}
+	incident, has := res.Incidents[name]
+	if !has {
+		return ""
+	}
+	return artifact.Story(res.Outcome, runner.Choice{Property: checker.Errors, Violation: incident}).String()
 }
 
 // endsLeaseWithLastSession reports whether no lease ends early before the last session of its machine has expired.

@@ -167,6 +167,12 @@ var jobRows = []row{
 		defect: "stuck/leaked/no-ttl", blames: "billing.take",
 	},
 	{
+		design: skipJob, bug: "expires later", label: "server clock set back",
+		scenario: clients("wait 200ms, run 50ms", "run 50ms, wait 400ms, repeat") + repeatedly +
+			faults("crash c1 after acquire of c1", "clock redis step -40s at 500ms"),
+		defect: "stuck/leaked/no-ttl", blames: "billing.take",
+	},
+	{
 		design: guardedJob, bug: "stays busy",
 		scenario: clients("run 50ms and fail, wait 400ms, repeat", "wait 200ms, run 50ms and fail, repeat") + repeatedly,
 		defect:   "stuck/idle/no-request", blames: "billing.release",
@@ -180,6 +186,11 @@ var jobRows = []row{
 		design: skipJob, bug: "no timeout",
 		scenario: clients("run 50ms", "wait 1500ms, run 50ms") + faults("lose reply to acquire of c1 silent"),
 		warning:  scenarios.HungCall,
+	},
+	{
+		design: jobDesign("job-insist", (*billing).insist, nil), bug: "does not know its own key",
+		scenario: clients("run 50ms", "wait 1500ms, run 50ms") + faults("lose reply to acquire of c1"),
+		warning:  scenarios.SelfBlocking,
 	},
 }
 

@@ -51,6 +51,38 @@ func (b *billing) rest(ctx context.Context) error {
 	return err
 }
 
+// awaitReceipt polls for a long time after its work, but not for ever.
+func (b *billing) awaitReceipt(ctx context.Context) error {
+	err := b.skip(ctx)
+	if err == nil || !b.led {
+		return err
+	}
+	for range 100_000 {
+		if b.bug == "waits for its lock again" { // XX never sets a free lock
+			b.db.SetXX(ctx, b.key, "again", jobLease)
+		} else if b.db.Exists(ctx, "receipt").Val() == 1 {
+			break
+		}
+		time.Sleep(jobLease)
+	}
+	return err
+}
+
+// insist repeats an acquire that has ended in an error.
+func (b *billing) insist(ctx context.Context) error {
+	owner := rand.Text()
+	mine, err := b.take(ctx, owner)
+	if err != nil {
+		mine, err = b.take(ctx, owner)
+		mine = mine || b.bug != "does not know its own key" && b.db.Get(ctx, b.key).Val() == owner
+	}
+	if !mine {
+		return err
+	}
+	defer b.release(ctx, owner)
+	return b.m.Work(ctx)
+}
+
 // hurry limits the time for its work.
 func (b *billing) hurry(ctx context.Context) error {
 	limit := jobLease * 7 / 10

@@ -9,6 +9,7 @@ const pythonUnprovoked = "python/unprovoked.py"
 
 var (
 	shareJob    = jobDesign("job-share", (*billing).share, nil)
+	receiptJob  = jobDesign("job-receipt", (*billing).awaitReceipt, nil)
 	restJob     = jobDesign("job-rest", (*billing).rest, nil)
 	hurryJob    = jobDesign("job-hurry", (*billing).hurry, nil)
 	shieldedJob = jobDesign("job-shielded", (*billing).shielded, nil)
@@ -40,6 +41,11 @@ var unprovokedRows = []row{
 		scenario: clients(holds("100ms", "5ms"), "wait 1s") + "heal: 0s\nuntil: 3s\n",
 	},
 	{design: restJob, label: "a call that sleeps beyond the run", scenario: afterFailedWork},
+	{design: receiptJob, scenario: afterFailedWork, warning: scenarios.HungCall},
+	{
+		design: receiptJob, bug: "waits for its lock again", scenario: afterFailedWork,
+		defect: "stuck/open/polling", blames: "billing.awaitReceipt",
+	},
 	{design: openCall("Job"), scenario: afterFailedWork, warning: scenarios.HungCall},
 	{design: openCall("SleepsBesideHeartbeat"), scenario: afterFailedWork, warning: scenarios.HungCall},
 	{design: openCall("PollsForFiveMinutes"), scenario: afterFailedWork, warning: scenarios.HungCall},

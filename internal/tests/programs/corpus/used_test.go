@@ -69,10 +69,16 @@ var usedRows = []row{
 	{
 		design: port("endlessRenewal"), bug: "reported", warning: scenarios.EndlessRenewal,
 		scenario: clients(holds("0s", "900ms"), holds("1s", "1ms")) + faults("evict * on redis at 100ms"),
+		says:     "a background task goes on sending requests",
 	},
 	{
-		design: jobDesign("job-background", (*billing).renewInBackground, nil), bug: "never stops its renewer",
-		warning: scenarios.EndlessRenewal, scenario: afterWork,
+		design: backgroundJob, bug: "never stops its renewer",
+		warning: scenarios.EndlessRenewal, scenario: afterWork, says: "more requests for",
+	},
+	{
+		design: backgroundJob, bug: "never stops its renewer", label: "renewal beside the release",
+		warning: scenarios.EndlessRenewal, says: "was under way when it released",
+		scenario: clients("run 350ms", "wait 1500ms, run 100ms") + faults("delay renewal #1 of c1 by 50ms"),
 	},
 	{
 		design: port("sharedBucket"), bug: "reported", warning: scenarios.SkippedRelease,
@@ -97,3 +103,5 @@ var usedRows = []row{
 		step: "winner/work/same-instant-try",
 	},
 }
+
+var backgroundJob = jobDesign("job-background", (*billing).renewInBackground, nil)
