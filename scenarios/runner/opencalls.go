@@ -36,16 +36,25 @@ type openCall struct {
 	served time.Duration
 	// silences counts the searches that have found a moment at which nothing worked for it.
 	silences int
-	// lockRequests is that of its job's call at the end of the workload.
+	// hindered and lockRequests, which is that of its job's call, are as at the end of the workload.
+	hindered     bool
 	lockRequests int
 }
 
+// isDoneWithLock reports whether it is the call of a job that has worked, and has not asked for the lock since the end
+// of the workload.
+func (call openCall) isDoneWithLock() bool {
+	job := call.by.function
+	return job != nil && call.Kind == faults.Release && job.lockRequests == call.lockRequests
+}
+
 // awaitOpenCalls lets the world go on. Open calls are overdue if all of them outlast the patience or the events.
-// It sets history.Event.Endless for those that nothing explains.
+// It sets history.Event.Endless for those that nothing explains, and Lingers for those that are busy after their work.
 func (r *run) awaitOpenCalls() {
 	open := r.openCalls()
-	for _, call := range open {
-		if r.isHindered(call.by) {
+	for i, call := range open {
+		open[i].hindered = r.isHindered(call.by)
+		if open[i].hindered {
 			r.recording.hindered = append(r.recording.hindered, call.by.node.Name())
 		}
 	}
@@ -69,6 +78,11 @@ func (r *run) awaitOpenCalls() {
 	for _, event := range searches {
 		r.world.RunUntil(start+patience, func() bool { return progressed() || r.runaway.allSteps > event })
 		r.seekSilence(open, start+patience, progressed)
+	}
+	for _, call := range open {
+		if call.isDoneWithLock() && call.silences < len(searches) && !call.hindered {
+			r.recorder.history.Events[call.Index-1].Lingers = true
+		}
 	}
 	if progressed() {
 		r.noteCallsThatWentOn(open)
@@ -100,8 +114,11 @@ func (r *run) awaitOpenCalls() {
 				return broken() || r.runaway.allSteps > lastEvent+roundEvents || !call.IsUnderWay()
 			})
 		}
-		if call.silences < len(searches) && r.pollsAfterWork(call, broken) { // its limit may lie beyond the events
-			continue
+		if call.isDoneWithLock() && call.silences < len(searches) {
+			polls := r.stillPolls(call, broken)
+			if polls { // its limit may lie beyond the events
+				continue
+			}
 		}
 		if !broken() && call.IsUnderWay() && !call.by.calls.Dead && call.served <= r.world.Now() {
 			r.recorder.history.Events[call.Index-1].Endless = true
@@ -110,13 +127,8 @@ func (r *run) awaitOpenCalls() {
 	}
 }
 
-// pollsAfterWork reports whether a job's call has worked, no longer asks for the lock, and still sleeps or sends
-// requests. It looks through the next events for that.
-func (r *run) pollsAfterWork(call openCall, stop func() bool) bool {
-	job := call.by.function
-	if job == nil || call.Kind != faults.Release || job.lockRequests > call.lockRequests {
-		return false
-	}
+// stillPolls looks through the next events for a request of a call, or a timer of its process beside the routines.
+func (r *run) stillPolls(call openCall, stop func() bool) bool {
 	sent, lastEvent := call.Own, r.runaway.allSteps+routineEvents
 	polls := func() bool {
 		return call.Own > sent || call.by.process.LastTimer(openCallHorizon, false) > r.world.Now()

@@ -9,6 +9,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/facts/ownership"
 	"github.com/picklock-dev/picklock/checker/facts/tolerance"
 	"github.com/picklock-dev/picklock/checker/findings"
+	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/internal/threshold"
 	"github.com/picklock-dev/picklock/checker/property/liveness"
 	"github.com/picklock-dev/picklock/checker/timeline"
@@ -214,9 +215,10 @@ func furtherLeasesEnd(tl *timeline.Timeline, at int) time.Duration {
 }
 
 // unservedCalls lists a call of each machine that still wanted to work at a time, and had not by a position. It is
-// empty if they were all waiting and another machine had ceased to call, since that one might have worked.
+// empty if they were all waiting and another machine had ceased to call, since that one might have worked. It is also
+// empty if all the calls only linger after their work.
 func unservedCalls(tl *timeline.Timeline, calls []*keys.Call, since, due time.Duration, to int) (wanting []*keys.Call) {
-	skipped := false
+	skipped, allLinger := false, true
 	for _, c := range calls {
 		if c.Begin > to || tl.TimeAt(c.End) < due {
 			continue
@@ -225,6 +227,7 @@ func unservedCalls(tl *timeline.Timeline, calls []*keys.Call, since, due time.Du
 		} else if tl.Header.Job.MaySkip && c.Work == none && c.Returned && !metStandingLock(tl, since, c) {
 			continue
 		}
+		allLinger = allLinger && lingers(tl, c, due)
 		skipped = skipped || c.Returned && c.End < to && tl.TimeAt(c.Begin) >= due
 		if !slices.ContainsFunc(wanting, func(w *keys.Call) bool { return w.Node == c.Node }) {
 			wanting = append(wanting, c)
@@ -236,8 +239,25 @@ func unservedCalls(tl *timeline.Timeline, calls []*keys.Call, since, due time.Du
 			alive[c.Node] = true
 		}
 	}
-	if !skipped && len(wanting) < len(alive) {
+	if allLinger || !skipped && len(wanting) < len(alive) {
 		return nil
 	}
 	return wanting
+}
+
+// lingers reports whether a call had done its work by a time, and was busy with something other than the lock. The lock
+// must have been free then. A call that has waited for a lost reply was not busy.
+func lingers(tl *timeline.Timeline, c *keys.Call, at time.Duration) bool {
+	stands := func(t *ownership.Tenure) bool { return tl.Owners.IsLock(t) && t.Taken().Time <= at && at < t.End }
+	if c.Work == none || tl.TimeAt(c.Work) >= at || !tl.Owners.Complete() ||
+		slices.ContainsFunc(tl.Owners.Tenures(), stands) {
+		return false
+	}
+	if !c.Returned {
+		return during(tl, c, func(e *history.Event) bool { return e.Lingers })
+	}
+	return !slices.ContainsFunc(tl.Events[c.Work+1:], func(e history.Event) bool {
+		worksAgain, disturbed := e.F == history.Acquire, e.Traffic != nil && e.Traffic.Disturbed
+		return e.CallID == c.CallID && e.Time >= at && (worksAgain || disturbed)
+	})
 }

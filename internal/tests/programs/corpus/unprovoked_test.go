@@ -41,7 +41,10 @@ var unprovokedRows = []row{
 		scenario: clients(holds("100ms", "5ms"), "wait 1s") + "heal: 0s\nuntil: 3s\n",
 	},
 	{design: restJob, label: "a call that sleeps beyond the run", scenario: afterFailedWork},
-	{design: receiptJob, scenario: afterFailedWork, warning: scenarios.HungCall},
+	{ // no machine is left that could be called again
+		design: receiptJob, warning: scenarios.HungCall,
+		scenario: clients("run 200ms and fail", "wait 500ms, run 200ms and fail") + "heal: 0s\nuntil: 8s\n",
+	},
 	{
 		design: receiptJob, bug: "waits for its lock again", scenario: afterFailedWork,
 		defect: "stuck/open/polling", blames: "billing.awaitReceipt",
