@@ -37,19 +37,20 @@ func (r *run) auditApplication() {
 	r.account = account
 }
 
+// leftovers has the requests of only one hold: the earliest, since a counterexample can show most of those.
 func (r *run) leftovers() []warning.Leftover {
-	found := r.backend.leftovers()
+	var earliest []warning.Leftover
 	for _, q := range slices.Backward(r.idleRequests) {
 		if r.world.Now()-q.sent >= r.scenario.Lease || !r.isIdle(q.by) {
 			continue
 		}
-		if taken := r.backend.endedHold(q); taken != nil {
-			return append(found, warning.Leftover{
+		if taken := r.backend.endedHold(q); taken != nil && (earliest == nil || taken.Index < earliest[0].Origin) {
+			earliest = []warning.Leftover{{
 				Kind: warning.Requests, Machine: q.by.node.Name(), What: q.args[0], Origin: taken.Index, Seen: q.sent,
-			})
+			}}
 		}
 	}
-	return found
+	return append(r.backend.leftovers(), earliest...)
 }
 
 // sessionGrowth compares a lock's sessions and ephemeral nodes with those of as many unused handles. It is zero unless

@@ -51,13 +51,17 @@ func (b *billing) rest(ctx context.Context) error {
 	return err
 }
 
-// awaitReceipt polls for a long time after its work, but not for ever.
+// awaitReceipt polls for a limited time after its work has failed.
 func (b *billing) awaitReceipt(ctx context.Context) error {
 	err := b.skip(ctx)
 	if err == nil || !b.led {
 		return err
 	}
-	for range 100_000 {
+	polls := 100_000
+	if b.bug == "" {
+		polls = 2
+	}
+	for range polls {
 		if b.bug == "waits for its lock again" { // XX never sets a free lock
 			b.db.SetXX(ctx, b.key, "again", jobLease)
 		} else if b.db.Exists(ctx, "receipt").Val() == 1 {

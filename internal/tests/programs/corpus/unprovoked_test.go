@@ -42,7 +42,7 @@ var unprovokedRows = []row{
 	},
 	{design: restJob, label: "a call that sleeps beyond the run", scenario: afterFailedWork},
 	{ // no machine is left that could be called again
-		design: receiptJob, warning: scenarios.HungCall,
+		design: receiptJob, bug: "polls for a day", missed: notSought, warning: scenarios.HungCall,
 		scenario: clients("run 200ms and fail", "wait 500ms, run 200ms and fail") + "heal: 0s\nuntil: 8s\n",
 	},
 	{
