@@ -243,7 +243,8 @@ func (c *conn) performCall(cmd *command, args []string) {
 	c.perform(cmd, args)
 	if c.failedSince(start) {
 		refusal, _, _ := strings.Cut(string(c.out[start+1:]), "\r\n")
-		if checked := c.checkRefusal(cmd, args, refusal); checked != refusal {
+		checked := c.checkRefusal(cmd, args, refusal)
+		if checked != refusal {
 			c.out = c.out[:start]
 			c.writeError(checked)
 		}

@@ -11,7 +11,8 @@ const RELEASE = "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call
 async function nightly(redis, charge) {
   const token = randomUUID();
   // To see a counterexample, use 10_000 here.
-  if (!(await redis.set('nightly', token, 'PX', 60_000, 'NX'))) return;
+  const holder = await redis.set('nightly', token, 'PX', 60_000, 'NX', 'GET');
+  if (holder !== null && holder !== token) return; // ioredis resends a request whose reply was lost
   try {
     await charge();
   } finally {
