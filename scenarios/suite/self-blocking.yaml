@@ -1,5 +1,5 @@
 name: self-blocking
-about: The reply to an uncontended acquire is lost, and go-redis resends the request.
+about: The reply to an uncontended acquire is lost, and the client may try again.
 needs: redis
 seeds: 1
 warning: self-blocking
