@@ -213,6 +213,17 @@ linters:
           deny:
             - {pkg: testing, desc: "every run needs a testing.T, and these packages start none"}
             - {pkg: github.com/picklock-dev/picklock/internal/harness/gate, desc: "it is built on these packages"}
+        # The layers below the runner. Each is given what it needs, and none can start a run.
+        runner:
+          files: ["${config-path}/scenarios/{internal,redisclient}/**", "!$test"]
+          deny:
+            - {pkg: github.com/picklock-dev/picklock/scenarios/runner, desc: "it is built on these packages"}
+        judge:
+          files: ["${config-path}/scenarios/internal/{judge,outcome}/**", "!$test"]
+          deny:
+            - {pkg: testing, desc: "every run needs a testing.T, and these packages start none"}
+            - {pkg: github.com/picklock-dev/picklock/impl, desc: "a recording is judged without its lock"}
+            - {pkg: github.com/picklock-dev/picklock/sim/, desc: "a recording is judged without its servers"}
         # What a run and its verdict depend on stays away from the process and from the world outside.
         guarded:
           files:

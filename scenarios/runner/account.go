@@ -9,13 +9,9 @@ import (
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/declared"
-	"github.com/picklock-dev/picklock/internal/base/lockcode"
-	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/scenarios/internal/judge"
 	"github.com/picklock-dev/picklock/sim"
 )
-
-// mostErrorRunes bounds the text of an error in a result.
-const mostErrorRunes = 400
 
 // countCall counts the return of a call. Like noteError, it runs on the engine's goroutine.
 func (r *run) countCall(call *functionCall, err error) {
@@ -41,18 +37,9 @@ func (r *run) countCall(call *functionCall, err error) {
 	}
 }
 
-func errorOf(stage tally.Stage, err error) tally.Error {
-	text, at := lockcode.Describe(err)
-	kind := lockcode.KindOf(text)
-	if runes := []rune(text); len(runes) > mostErrorRunes {
-		text = string(runes[:mostErrorRunes]) + "..."
-	}
-	return tally.Error{Stage: stage, Text: visible.Line(text), Kind: kind, File: at.File, Line: at.Line}
-}
-
 // noteError lists an error of the application. provoked says that the scenario has made the call's work fail.
 func (r *run) noteError(stage tally.Stage, err error, provoked bool) {
-	one := []tally.Error{errorOf(stage, err)}
+	one := []tally.Error{judge.ErrorOf(stage, err)}
 	if provoked || r.disturbed() {
 		r.account.Add(&tally.Calls{FaultErrors: one})
 	} else {
@@ -81,7 +68,7 @@ func (r *run) reportCalls(result *sim.Result) {
 		calls.AimedRuns = 1
 	}
 	r.data.report(calls)
-	r.recording.ignoredSignal = r.ignoredSignal.Load()
+	r.recording.IgnoredSignal = r.ignoredSignal.Load()
 	calls.LockKeys = r.usedLockKeys()
 	results, worked := resultKeys(events), false
 	calls.ResultInLock = results != nil
@@ -101,5 +88,5 @@ func (r *run) reportCalls(result *sim.Result) {
 			}
 		}
 	}
-	r.recording.outcome.Calls = calls
+	r.recording.Outcome.Calls = calls
 }

@@ -21,7 +21,7 @@ func (d *director) audit(*client) {
 		d.pass(patience)
 	}
 	if !d.over() {
-		d.recording.leftovers, d.recording.growth = d.leftovers(), d.sessionGrowth()
+		d.recording.Leftovers, d.recording.Growth = d.leftovers(), d.sessionGrowth()
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/judge"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 	"github.com/picklock-dev/picklock/scenarios/internal/survey"
 	"github.com/picklock-dev/picklock/sim"
@@ -55,11 +56,11 @@ func (s *baseRunner) takeSteps(base plan.StepCase) (facts survey.BaseRunFacts, e
 	r.setup.Trace, r.steps = sim.Full, &stepLog{lines: s.Lines(base)}
 	r.enough = r.steps.full
 	rec := r.execute(s.t)
-	if err := rec.harnessError(); err != nil || rec.outcome.Evidence == nil {
+	if err := rec.harnessError(); err != nil || rec.Outcome.Evidence == nil {
 		return facts, err
 	}
 	if r.steps.full() {
-		if err := s.refuseFlood(base, rec.history); err != nil {
+		if err := s.refuseFlood(base, rec.History); err != nil {
 			return facts, err
 		}
 	}
@@ -70,12 +71,12 @@ func (s *baseRunner) takeSteps(base plan.StepCase) (facts survey.BaseRunFacts, e
 		}
 	}
 	// A run that the code has ended, by a panic or an unsupported command, reports that itself.
-	ranOut := rec.outcome.Err == nil && rec.unsupported == "" && (r.steps.full() || r.world.Now() >= r.scenario.Until)
-	facts.Cut, facts.InCall = r.steps.full(), ranOut && inCall(rec.history, plan.Actor)
-	facts.Informed = tally.LeniencyOf(rec.history.Events, nil).Informed
+	ranOut := rec.Outcome.Err == nil && rec.Unsupported == "" && (r.steps.full() || r.world.Now() >= r.scenario.Until)
+	facts.Cut, facts.InCall = r.steps.full(), ranOut && inCall(rec.History, plan.Actor)
+	facts.Informed = tally.LeniencyOf(rec.History.Events, nil).Informed
 	// A thread of Python cannot be cancelled, and a function in Node need not take a signal.
 	if s.entry.Guest && base.Disturbance() == plan.Stop && base.Step.Kind == plan.WorkStep {
-		facts.NoCancel = new(slices.ContainsFunc(rec.history.Events, func(e history.Event) bool {
+		facts.NoCancel = new(slices.ContainsFunc(rec.History.Events, func(e history.Event) bool {
 			return e.F == history.Release && e.Type == history.Invoke && e.Command == ""
 		}))
 	}
@@ -89,7 +90,7 @@ func (s *baseRunner) refuseFlood(c plan.StepCase, h *history.History) error {
 	if !hasEntered {
 		return nil
 	}
-	if _, violated := endOfFirstViolations(h); c.Step != nil && !violated {
+	if _, violated := judge.EndOfFirstViolations(h); c.Step != nil && !violated {
 		return nil // a busy program has many such base runs, and each would cost a whole run
 	}
 	whole, err := s.newRun(s.WholeRun(c))
@@ -97,7 +98,7 @@ func (s *baseRunner) refuseFlood(c plan.StepCase, h *history.History) error {
 		return err
 	}
 	seed := driver{whole.testCase, s.t}
-	flood := seed.executeUpToViolation().outcome.CutShort
+	flood := seed.executeUpToViolation().Outcome.CutShort
 	if flood != "" {
 		return fmt.Errorf("the case %s has a violation, and then %s", c.Name(), flood)
 	}

@@ -19,11 +19,11 @@ import (
 // ordinary.
 
 func (c *driver) warnOfCallErrors(rec *recording) {
-	o := rec.outcome
-	if o.Err != nil || o.Calls == nil || o.Calls.Raised == 0 || rec.history.Header.Job == nil {
+	o := rec.Outcome
+	if o.Err != nil || o.Calls == nil || o.Calls.Raised == 0 || rec.History.Header.Job == nil {
 		return
 	}
-	afterWork, raced := warning.CallErrors(rec.history)
+	afterWork, raced := warning.CallErrors(rec.History)
 	if len(afterWork) > 0 {
 		rec.warnOf(scenarios.ErrorAfterWork, tally.AfterWork, afterWork[0])
 	}
@@ -33,7 +33,7 @@ func (c *driver) warnOfCallErrors(rec *recording) {
 }
 
 func (rec *recording) warnOf(name scenarios.Warning, stage tally.Stage, e warning.CallError) {
-	o := rec.outcome
+	o := rec.Outcome
 	incident, line := e.Incident(o.Timeline), ""
 	if i := slices.IndexFunc(o.Calls.Errors, func(listed tally.Error) bool {
 		return listed.Stage == stage && listed.Kind == lockcode.KindOf(e.Return.Error) && listed.File != ""
@@ -45,7 +45,7 @@ func (rec *recording) warnOf(name scenarios.Warning, stage tally.Stage, e warnin
 	}
 	o.WarnedErrors[name] = lockcode.KindOf(e.Return.Error) + line
 	incident.Text += line
-	rec.raise(name, incident, incident.Text)
+	rec.Raise(name, incident, incident.Text)
 }
 
 // isOrdinary reports whether a call also gets its error alone, during the work of a rival, or after the earlier calls.
@@ -103,11 +103,11 @@ func (c *driver) errorsIn(order plan.PlainOrder) (kinds []string, known bool) {
 		return nil, false
 	}
 	rec := plain.dryRun(cues).execute(c.t)
-	if rec.outcome.Err != nil {
+	if rec.Outcome.Err != nil {
 		return nil, false
 	}
-	for i := range rec.history.Events {
-		if e := &rec.history.Events[i]; e.F == history.Return && e.Error != "" {
+	for i := range rec.History.Events {
+		if e := &rec.History.Events[i]; e.F == history.Return && e.Error != "" {
 			kinds = append(kinds, lockcode.KindOf(e.Error))
 		}
 	}

@@ -50,11 +50,11 @@ func (d *director) measureGrowth(c *client) {
 	}
 	d.restFor(growing)
 	rested := d.census()
-	d.recording.growth = warning.Growth{Before: counts[0], After: warning.Census{}, Rounds: 2 * censusRounds}
+	d.recording.Growth = warning.Growth{Before: counts[0], After: warning.Census{}, Rounds: 2 * censusRounds}
 	var unclear []scenarios.Warning
 	for _, name := range growing {
 		if rested[name] > counts[1][name] {
-			d.recording.growth.After[name] = rested[name]
+			d.recording.Growth.After[name] = rested[name]
 		} else if isBackground(name) && rested[name] >= len(counts)*censusRounds {
 			unclear = append(unclear, name)
 		}
@@ -64,7 +64,7 @@ func (d *director) measureGrowth(c *client) {
 
 // measureBetweenRests finds a leak beside timers that end by themselves, which have inflated the earlier counts.
 func (d *director) measureBetweenRests(c *client, names []scenarios.Warning, before warning.Census) {
-	growth := d.recording.growth
+	growth := d.recording.Growth
 	if len(names) == 0 || !d.rounds(c, growth.Rounds) {
 		return
 	}
@@ -199,7 +199,7 @@ func (d *director) measureNames(c *client) {
 	for _, name := range growing {
 		perName[name] = (rested[name] - first[name]) / freshNames
 	}
-	d.recording.growth.PerName = perName
+	d.recording.Growth.PerName = perName
 }
 
 // useName contends under the scenario's present lock name, and reports whether all calls have worked.

@@ -32,12 +32,12 @@ func (r *redises) buildCluster() {
 // finish tells the user of a cluster client that a standalone server cannot serve it.
 func (r *redises) finish() {
 	rec := &r.run.recording
-	if (rec.outcome.Err != nil || r.run.setup.Plan == nil || r.erred.Load()) && len(r.machines) > 0 &&
+	if (rec.Outcome.Err != nil || r.run.setup.Plan == nil || r.erred.Load()) && len(r.machines) > 0 &&
 		!slices.ContainsFunc(r.machines, func(m *redis.Machine) bool { return !m.WantedCluster() }) {
 		s, remedy := r.run.policy.subject, "set the option cluster"
 		if !r.run.entry.Guest {
 			remedy = "set Cluster in the " + s.Type
 		}
-		rec.unsupported = cmp.Or(rec.unsupported, "the "+s.Name+"'s client expects a Redis Cluster: "+remedy)
+		rec.Unsupported = cmp.Or(rec.Unsupported, "the "+s.Name+"'s client expects a Redis Cluster: "+remedy)
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
+	"github.com/picklock-dev/picklock/scenarios/internal/judge"
 )
 
 // driver decides which executions a case needs. Each is one call of run.execute, which returns a recording. A run has
@@ -74,7 +75,7 @@ func (c *driver) complete() (err error) {
 // conclude gives the case its verdicts and finds its warnings.
 func (c *driver) conclude() *recording {
 	rec := c.decide()
-	rec.outcome.Case = c.enumerated(rec)
+	rec.Outcome.Case = c.enumerated(rec)
 	c.warnOfCallErrors(rec) // dry runs of a job's calls in plain orders, to see whether an error needs a race
 	c.warnOfOldState(rec)   // a rerun on a new server, to see whether a violation needs the old state
 	return rec
@@ -84,9 +85,9 @@ func (c *driver) conclude() *recording {
 func (c *driver) addEvidence(rec *recording) {
 	c.citeWarnings(rec) // a traced one for each warning that names a source line
 	c.reportWarnings(rec)
-	c.rerunWithoutClockFaults(rec.outcome) // before a cause may blame a clock
-	c.rerunWithoutStalls(rec.outcome)      // before a cause may blame a stall
-	c.rerunWithLiveContexts(rec.outcome)   // before a cause may blame the end of a context
+	c.rerunWithoutClockFaults(rec.Outcome) // before a cause may blame a clock
+	c.rerunWithoutStalls(rec.Outcome)      // before a cause may blame a stall
+	c.rerunWithLiveContexts(rec.Outcome)   // before a cause may blame the end of a context
 }
 
 // decide records and checks the case. A violation that a late waiter can have caused does not count: the case is run
@@ -106,13 +107,13 @@ func (c *driver) decide() *recording {
 // oversleepToConfirm is how a run must oversleep for its violations to count. For liveness that keeps the run up to
 // the heal.
 func (c *testCase) oversleepToConfirm(rec *recording) Oversleep {
-	o, used := rec.outcome, c.setup.Oversleep
+	o, used := rec.Outcome, c.setup.Oversleep
 	switch {
 	case o.Oversleep.After == 0 || used == used.Sparing():
-	case c.rules.keepsOverlaps && o.violates(checker.MutualExclusion): // the table's counterexample must keep its overlap
-	case o.violates(checker.Errors) || o.violates(checker.Order):
+	case c.rules.keepsOverlaps && o.Violates(checker.MutualExclusion): // the table's counterexample must keep its overlap
+	case o.Violates(checker.Errors) || o.Violates(checker.Order):
 		return used.Sparing()
-	case rec.oversleptAt >= c.scenario.Heal && o.violates(checker.Liveness):
+	case rec.oversleptAt >= c.scenario.Heal && o.Violates(checker.Liveness):
 		used.UntilHeal = true
 	}
 	return used
@@ -121,11 +122,11 @@ func (c *testCase) oversleepToConfirm(rec *recording) Oversleep {
 // withProbeCalls repeats a checked run whose recovery check has failed without a record of its calls. A lock that is
 // not deterministic may pass the second time. Its failure stands, without the calls.
 func (c *driver) withProbeCalls(rec *recording) *recording {
-	if !rec.outcome.Unrecovered || rec.recovery.recorded {
+	if !rec.Outcome.Unrecovered || rec.Recovery.Recorded {
 		return rec
 	}
 	again := c.recordOnce(true)
-	if !again.outcome.Unrecovered {
+	if !again.Outcome.Unrecovered {
 		return rec
 	}
 	c.check(again)
@@ -135,7 +136,7 @@ func (c *driver) withProbeCalls(rec *recording) *recording {
 // record executes the case. It has the calls of the recovery check only if that fails, and the setup expects so.
 func (c *driver) record() *recording {
 	rec := c.recordOnce(c.setup.Unrecovered)
-	if c.setup.Unrecovered && !rec.outcome.Unrecovered {
+	if c.setup.Unrecovered && !rec.Outcome.Unrecovered {
 		return c.recordOnce(false)
 	}
 	return rec
@@ -150,7 +151,7 @@ func (c *driver) recordOnce(recordsRecovery bool) *recording {
 		c.footprint.locks.Locks = nil
 		rec = c.executeUpToViolation()
 	}
-	rec.outcome.Unrecovered = rec.failedRecovery()
+	rec.Outcome.Unrecovered = rec.failedRecovery()
 	return rec
 }
 
@@ -163,8 +164,8 @@ func (c *driver) executeUpToViolation() *recording {
 	}
 	rec := newRun(&c.testCase).execute(c.t)
 	// A run that exceeds the limit cannot pass, and its violation must not be lost. A saved run stays as it was.
-	if endsAtFlood && errors.Is(rec.outcome.Err, ErrTooLong) && !c.setup.FixedPlan {
-		if _, violated := endOfFirstViolations(rec.history); violated {
+	if endsAtFlood && errors.Is(rec.Outcome.Err, ErrTooLong) && !c.setup.FixedPlan {
+		if _, violated := judge.EndOfFirstViolations(rec.History); violated {
 			return c.executeWithinShare()
 		}
 	}
@@ -172,6 +173,6 @@ func (c *driver) executeUpToViolation() *recording {
 }
 
 func (rec *recording) failedRecovery() bool {
-	_, aborted := errors.AsType[*lockcode.Abort](rec.outcome.Err)
-	return rec.recovery.failure != nil || aborted && rec.recovery.begun
+	_, aborted := errors.AsType[*lockcode.Abort](rec.Outcome.Err)
+	return rec.failure != nil || aborted && rec.Recovery.Begun
 }

@@ -44,10 +44,10 @@ func (c *driver) numberWinners() error {
 
 // harnessError is the error of a dry run, unless the run itself will report it as a verdict.
 func (rec *recording) harnessError() error {
-	if _, aborted := errors.AsType[*lockcode.Abort](rec.outcome.Err); aborted || rec.unsupported != "" {
+	if _, aborted := errors.AsType[*lockcode.Abort](rec.Outcome.Err); aborted || rec.Unsupported != "" {
 		return nil
 	}
-	return rec.outcome.Err
+	return rec.Outcome.Err
 }
 
 // sends takes note of a request.
@@ -94,7 +94,7 @@ func (c *driver) keepAcceptedName() {
 	if !slices.Contains(c.scenario.Conditions, plan.UnusualName) {
 		return
 	}
-	granted := slices.ContainsFunc(c.dryRun(nil).execute(c.t).history.Events, func(e history.Event) bool {
+	granted := slices.ContainsFunc(c.dryRun(nil).execute(c.t).History.Events, func(e history.Event) bool {
 		return e.Type == history.OK && (e.F == history.Acquire || e.F == history.TryAcquire)
 	})
 	if !granted {

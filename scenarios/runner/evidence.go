@@ -43,7 +43,7 @@ func (r *run) finishEvidence() {
 	log.DataLosses = r.dataLosses(log.ZooKeeper)
 	decodeRecords(log)
 	r.locateMethods(log)
-	r.recording.outcome.Evidence = log
+	r.recording.Outcome.Evidence = log
 }
 
 // dataLosses reads the plan, since the history does not say whether a restart kept the data.

@@ -13,21 +13,6 @@ import (
 	"github.com/picklock-dev/picklock/sim/zookeeper"
 )
 
-// Exchange is a request that a Redis machine executed and what it answered: enough to ask another server the same.
-type Exchange struct {
-	At      time.Duration // simulated time
-	Server  string
-	Clock   time.Time // what the server's clock showed
-	Conn    uint64    // on which connection it came; 0 = from nobody who is a machine of the run
-	Client  string    // the machine that sent it; "" = none
-	Args    []string
-	Queued  [][]string // of an EXEC, what it executed
-	Reply   string     // as ReplyText renders it
-	Section bool       `json:",omitzero"` // the user's critical section sent it, not the lock
-	// Left is how long each key that expires had still to live; one below 0 has ended since the exchange before.
-	Left map[string]time.Duration
-}
-
 // ReplyText renders a decoded reply, or an error that was answered, so that those of two servers can be compared.
 func ReplyText(reply any) string { return fmt.Sprint(reply) }
 
@@ -74,7 +59,7 @@ func (x *exchanges) executed(e redis.Executed) {
 
 // add adds an exchange of this instant.
 func (x *exchanges) add(e Exchange) {
-	if x.run.recording.recovery.begun && !x.run.recordsRecovery {
+	if x.run.recording.Recovery.Begun && !x.run.recordsRecovery {
 		return
 	}
 	e.At, e.Server, e.Clock = x.run.world.Now(), x.machine.Node().Name(), x.machine.Node().Wall()
@@ -83,26 +68,15 @@ func (x *exchanges) add(e Exchange) {
 		e.Left[key] = deadline.Sub(e.Clock.Truncate(time.Millisecond))
 	}
 	x.deadlines = x.machine.Deadlines()
-	o := x.run.recording.outcome
+	o := x.run.recording.Outcome
 	o.Exchanges = append(o.Exchanges, e)
-}
-
-// Frame is a message between a client and the ZooKeeper machine, or something that happened there without one.
-type Frame struct {
-	Conn  uint64 // 0 = no message
-	Reply bool   // from the server: an answer, or the event of a watch
-	Data  []byte // as on the wire, without the length
-
-	Expired int64  // the session that the server ended
-	Made    string // the node that a third party made
-	Removed string // the node that it removed, or that the server removed by itself
 }
 
 // listen has a ZooKeeper machine that is about to be made keep its frames.
 func (z *zooKeeper) listen(options *zookeeper.Options) {
-	o := z.run.recording.outcome
+	o := z.run.recording.Outcome
 	add := func(f Frame) {
-		if !z.run.recording.recovery.begun || z.run.recordsRecovery {
+		if !z.run.recording.Recovery.Begun || z.run.recordsRecovery {
 			o.Frames = append(o.Frames, f)
 		}
 	}

@@ -13,13 +13,10 @@ import (
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/chance"
-	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/effort"
 	"github.com/picklock-dev/picklock/scenarios/internal/observer"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
-	"github.com/picklock-dev/picklock/scenarios/internal/trail"
-	"github.com/picklock-dev/picklock/scenarios/internal/warning"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -72,44 +69,11 @@ type run struct {
 	recording recording
 }
 
-// recording is all that a run leaves for its check.
-type recording struct {
-	history    *history.History
-	requests   []requests.Request // in a scenario with a Warning
-	blocked    []lockcode.Blocked
-	growth     warning.Growth
-	leftovers  []warning.Leftover
-	lateSignal *history.Event // see warning.Recording
-	lockErrors []lockError
-	warnings   []warning.Finding
-	recovery   recovery
-	gap        gap
-	// hindered are the machines with an open call that a fault still affected at the end.
-	hindered []string
-	overdue  []warning.OverdueCall
-	// repeatedInVain is as in warning.Recording.
-	repeatedInVain []int64
-	// blockedLoop is nil unless a guest's event loop was blocked.
-	blockedLoop *sim.BlockedLoop
-	// oversleptAt is when a waiter of the workload last began to oversleep.
-	oversleptAt time.Duration
-	// doubtsLockKeys says that a call has worked under a key that may be a lock, and is not known as one.
-	doubtsLockKeys bool
-	// unsupported names what a simulated server lacked, if that ended the run.
-	unsupported string
-	// ignoredSignal is that of the run's job; nil if no signal was ignored.
-	ignoredSignal *time.Duration
-	// trail is nil unless the case has a route.
-	trail *trail.Trail
-	// outcome has what is reported as it was recorded.
-	outcome *Outcome
-}
-
 func newRun(c *testCase) *run {
 	r := &run{testCase: *c, schedule: c.setup.schedule(), marks: strategy.NewMarks(), recorder: &recorder{}}
-	r.generations, r.nextCalls, r.recording.outcome = map[string]int{}, map[*sim.Node]*nextCall{}, &Outcome{}
+	r.generations, r.nextCalls, r.recording.Outcome = map[string]int{}, map[*sim.Node]*nextCall{}, &Outcome{}
 	r.cancelsCalls, r.cancelsCallers = has(c.setup.Plan, faults.CancelCall), has(c.setup.Plan, faults.CancelCaller)
-	r.recording.unsupported = c.footprint.refusal
+	r.recording.Unsupported = c.footprint.refusal
 	r.hasCues = has(c.setup.Plan, faults.EndWait) || has(c.setup.Plan, faults.EndWork)
 	if r.backend = (&redises{run: r}); c.scenario.Server == scenarios.ZooKeeperMachine {
 		r.backend = &zooKeeper{run: r}
@@ -136,10 +100,10 @@ func (r *run) execute(t *testing.T) *recording {
 	}
 	body := r.debuggable(&config)
 	result := sim.Run(t, config, body)
-	rec, o := &r.recording, r.recording.outcome
+	rec, o := &r.recording, r.recording.Outcome
 	o.Plan, o.Origins, o.Swarmed, o.Targeted = r.setup.Plan, r.drawn.Templates, r.drawn.Swarmed, r.drawn.Targeted
 	o.Hash, o.Events, o.Trace, o.Output = result.Hash, result.Events, result.Trace, result.Output
-	rec.blockedLoop = result.BlockedLoop
+	rec.BlockedLoop = result.BlockedLoop
 	r.policy.report(r, &result)
 	o.Instrumented = sim.Instrumented()
 	o.Err = cmp.Or(result.Err, o.Err, effort.Note(r.scenario.Name, r.sent, result.Events))
@@ -149,21 +113,22 @@ func (r *run) execute(t *testing.T) *recording {
 	r.measureLoad(o)
 	r.backend.finish()
 	if traffic := r.recorder.traffic; traffic != nil {
-		rec.repeatedInVain = traffic.repeatedInVain
+		rec.RepeatedInVain = traffic.repeatedInVain
 	}
-	rec.history, rec.requests, rec.blocked = &r.recorder.history, r.recorder.log.All, result.Blocked
+	rec.History, rec.Requests, rec.Blocked = &r.recorder.history, r.recorder.log.All, result.Blocked
+	rec.Recovery.Failure = rec.failure.describe(rec.Recovery.Recorded)
 	return rec
 }
 
 // fail ends the run with an error, unless it has one.
-func (r *run) fail(err error) { r.recording.outcome.Err = cmp.Or(r.recording.outcome.Err, err) }
+func (r *run) fail(err error) { r.recording.Outcome.Err = cmp.Or(r.recording.Outcome.Err, err) }
 
 // over reports whether the run is to be ended before its time. The engine asks after each event.
 func (r *run) over() bool {
 	r.recorder.noticeLosses()
 	r.enforceEventLimit()
 	r.stopRunaway()
-	return r.recording.outcome.Err != nil || r.recording.unsupported != "" || r.answered ||
+	return r.recording.Outcome.Err != nil || r.recording.Unsupported != "" || r.answered ||
 		r.schedule.GivenUp() || r.window.closed(r) || r.enough != nil && r.enough()
 }
 
@@ -219,9 +184,9 @@ func (r *run) play(w *sim.World) {
 	}
 	r.recorder.closed = true
 	if r.schedule != nil {
-		r.recording.outcome.Decisions = r.schedule.Decisions()
+		r.recording.Outcome.Decisions = r.schedule.Decisions()
 	}
-	r.recording.outcome.Marks, r.recording.outcome.Steps = r.marks.Counts(), r.stepStarts()
+	r.recording.Outcome.Marks, r.recording.Outcome.Steps = r.marks.Counts(), r.stepStarts()
 	r.policy.afterwards(r)
 }
 
@@ -284,7 +249,7 @@ func (r *run) backOff() (longest time.Duration) {
 
 func (r *run) endWorkload() {
 	r.recorder.lookAgain()
-	r.recording.lateSignal = r.recorder.lateSignal()
+	r.recording.LateSignal = r.recorder.lateSignal()
 	r.recorder.allow(history.AllowBackOff, r.backOff())
 	r.recorder.allow(history.AllowTimeout, r.keepAliveWait())
 	if servers, onZooKeeper := r.backend.(*zooKeeper); onZooKeeper {
@@ -300,7 +265,7 @@ func (r *run) endWorkload() {
 		header.Checks.StuckAfter = r.stuckAfter()
 	}
 	r.recorder.phase(history.WorkloadEnd)
-	r.recording.outcome.End = r.world.Now()
+	r.recording.Outcome.End = r.world.Now()
 }
 
 // build adds the machines.

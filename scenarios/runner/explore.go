@@ -55,10 +55,10 @@ func Explore(t *testing.T, e Exploration) (*Explored, error) {
 		rec = c.conclude()
 		c.reportWarnings(rec)
 	}
-	if rec.outcome.Err != nil {
-		return nil, rec.outcome.Err
+	if rec.Outcome.Err != nil {
+		return nil, rec.Outcome.Err
 	}
-	return &Explored{Outcome: rec.outcome, Trail: rec.trail}, nil
+	return &Explored{Outcome: rec.Outcome, Trail: rec.trail}, nil
 }
 
 // stateKeeper follows the history for the states of an exhaustive search.

@@ -6,9 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/scenarios/internal/final"
+	"github.com/picklock-dev/picklock/scenarios/internal/judge"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -40,13 +38,13 @@ func (c *driver) executeWithinShare() *recording {
 	var violated bool
 	rec, flood := c.untracedRun().executeUpToFlood(c.t)
 	if flood != "" {
-		end, violated = endOfFirstViolations(rec.history)
+		end, violated = judge.EndOfFirstViolations(rec.History)
 	}
 	if flood != "" && !violated {
 		rec = c.untracedRun().execute(c.t)
 	}
-	if !violated && errors.Is(rec.outcome.Err, ErrTooLong) {
-		end, violated = endOfFirstViolations(rec.history)
+	if !violated && errors.Is(rec.Outcome.Err, ErrTooLong) {
+		end, violated = judge.EndOfFirstViolations(rec.History)
 		flood = "it would exceed the limit on events"
 	}
 	if !violated && !isTraced {
@@ -55,7 +53,7 @@ func (c *driver) executeWithinShare() *recording {
 	again := newRun(&c.testCase)
 	if violated {
 		again.enough = func() bool { return again.world.Now() > end }
-		again.recording.outcome.CutShort = flood
+		again.recording.Outcome.CutShort = flood
 	}
 	return again.execute(c.t)
 }
@@ -73,7 +71,7 @@ func (r *run) executeUpToFlood(t *testing.T) (rec *recording, flood string) {
 	rec, stopped := r.executeUntil(t, r.hasUsedShare)
 	if stopped {
 		flood = fmt.Sprintf("it uses 1/%d of the limit on events in its first %v", floodPart,
-			rec.outcome.End.Round(time.Millisecond))
+			rec.Outcome.End.Round(time.Millisecond))
 	}
 	return rec, flood
 }
@@ -81,7 +79,7 @@ func (r *run) executeUpToFlood(t *testing.T) (rec *recording, flood string) {
 // executeUntil ends a run as soon as a condition holds during its workload.
 func (r *run) executeUntil(t *testing.T, holds func() bool) (rec *recording, stopped bool) {
 	r.enough = func() bool {
-		stopped = stopped || r.recording.outcome.End == 0 && holds()
+		stopped = stopped || r.recording.Outcome.End == 0 && holds()
 		return stopped
 	}
 	rec = r.execute(t)
@@ -96,29 +94,4 @@ func (r *run) mayFlood() bool { return r.sent >= r.eventLimit/tracedPart || r.ha
 func (r *run) usedEvents() int64 {
 	bySteps := int64(r.runaway.steps) * int64(r.eventLimit) / int64(r.stepLimit())
 	return max(int64(len(r.recorder.history.Events)), bySteps)
-}
-
-// endOfFirstViolations is when a history has shown the first violation of each final property that it violates.
-func endOfFirstViolations(h *history.History) (end time.Duration, violated bool) {
-	for _, v := range onlyFinalViolations(checker.CheckTimeline(checker.NewTimeline(h), checker.RecordedOptions(h))) {
-		if len(v.Violations) == 0 {
-			continue
-		}
-		first := v.Violations[0]
-		end, violated = max(end, first.To), true
-		for _, index := range first.Events {
-			end = max(end, h.Events[index-1].Time)
-		}
-	}
-	return end, violated
-}
-
-// onlyFinalViolations drops the verdicts that a run which was cut short cannot give.
-func onlyFinalViolations(verdicts []checker.Verdict) []checker.Verdict {
-	for i, v := range verdicts {
-		if !v.Skipped && (v.Result != checker.Violated || !final.Has(v.Property)) {
-			verdicts[i] = checker.Verdict{Property: v.Property, Result: checker.Unknown, Why: "the run was cut short"}
-		}
-	}
-	return verdicts
 }

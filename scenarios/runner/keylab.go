@@ -63,7 +63,7 @@ func (x *keyExperiment) newRun(s lockkeys.Setting) *run {
 func (x *keyExperiment) execute(r *run) *history.History {
 	rec := r.execute(x.t)
 	x.err = rec.harnessError()
-	return rec.history
+	return rec.History
 }
 
 // Observe implements lockkeys.Lab.

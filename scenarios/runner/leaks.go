@@ -10,17 +10,9 @@ import (
 	"github.com/picklock-dev/picklock/sim"
 )
 
-// LeakSite is a place at which leaked goroutines wait.
-type LeakSite struct {
-	// Source is the line, as "lock.go:45"; "" = they run none of the code under test.
-	Source string `json:",omitempty"`
-	// Functions lead to that place, as "Mutex.renew > sleep"; "" = they are not known.
-	Functions string `json:",omitempty"`
-}
-
 // reportLeaks ends the outcome of a lock, whose goroutines must not accumulate with its use.
 func (r *run) reportLeaks(result *sim.Result) {
-	o := r.recording.outcome
+	o := r.recording.Outcome
 	o.Leaks, o.LeakSource = result.Leaks, result.LeakSource
 	if len(result.Strays) == 0 {
 		return
@@ -30,7 +22,7 @@ func (r *run) reportLeaks(result *sim.Result) {
 		if r.entry.Library && wasCutOff(s) {
 			continue
 		}
-		site := LeakSite{s.Source(), lockcode.CallChain(s.Stack)}
+		site := LeakSite{Source: s.Source(), Functions: lockcode.CallChain(s.Stack)}
 		bySite[site] = append(bySite[site], s)
 	}
 	var leaked []sim.Stray
@@ -76,5 +68,3 @@ func (r *run) accumulate(strays []sim.Stray) bool {
 		return calls[s.Process] > handles[s.Process] || goroutines[s.Process] > fewest*handles[s.Process]
 	})
 }
-
-func (o *Outcome) dropLeaks() { o.Leaks, o.LeakSource, o.LeakSites = nil, "", nil }

@@ -38,7 +38,7 @@ func eventLimit() (int, error) {
 // enforceEventLimit fails a run whose history has outgrown the limit.
 func (r *run) enforceEventLimit() {
 	n := len(r.recorder.history.Events)
-	if n > r.eventLimit && r.recording.outcome.Err == nil {
+	if n > r.eventLimit && r.recording.Outcome.Err == nil {
 		r.fail(fmt.Errorf("%w: %d history events after %v of %v, and the limit is %d; lower until or clients, or "+
 			"raise %s", ErrTooLong, n, r.world.Now().Round(time.Millisecond), r.scenario.Until, r.eventLimit,
 			eventLimitVariable))

@@ -3,35 +3,17 @@ package runner
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"slices"
-	"time"
 
-	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/facts/impact"
-	"github.com/picklock-dev/picklock/checker/facts/tolerance"
-	"github.com/picklock-dev/picklock/checker/findings"
-	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/checker/property/liveness"
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/scenarios"
-	"github.com/picklock-dev/picklock/scenarios/internal/warning"
+	"github.com/picklock-dev/picklock/scenarios/internal/judge"
 	"github.com/picklock-dev/picklock/sim"
 	"github.com/picklock-dev/picklock/sim/zookeeper"
 )
-
-// lockError is an error in which a call of a user-supplied lock ended, other than a declared refusal.
-type lockError struct {
-	err   error
-	stage tally.Stage
-	// invoked and returned are the indexes of the call's events.
-	invoked, returned int64
-	// undeclared says that the lock has another way to refuse such a call.
-	undeclared bool
-}
 
 // noteLockError follows the record of a call's return. It keeps the error, if there is one.
 func (c *client) noteLockError(stage tally.Stage, err error) {
@@ -44,9 +26,11 @@ func (c *client) noteLockError(stage tally.Stage, err error) {
 	// A re-entry may fail because the outer hold is over, which is no refusal.
 	undeclared := stage == tally.InAcquire && c.depth == 0 && c.traits().Taken
 	c.do(func() {
-		if !r.recorder.closed && !r.recording.recovery.begun && !r.disturbed() {
+		if !r.recorder.closed && !r.recording.Recovery.Begun && !r.disturbed() {
 			returned := int64(len(r.recorder.history.Events))
-			r.recording.lockErrors = append(r.recording.lockErrors, lockError{err, stage, c.invoked, returned, undeclared})
+			r.recording.LockErrors = append(r.recording.LockErrors, judge.LockError{
+				Err: err, Stage: stage, Invoked: c.invoked, Returned: returned, Undeclared: undeclared,
+			})
 		}
 	})
 }
@@ -85,45 +69,4 @@ func (c *client) noteContention() {
 // lines of Taken would change its stalls.
 func (c *client) mayBeRefusal(lock impl.Lock, err error) bool {
 	return c.run.steps != nil || has(c.run.setup.Plan, faults.Stall) || declared.IsRefusal(lock, err)
-}
-
-// reportLockErrors lists the errors that neither a fault, a cancellation nor the caller's timeout explains.
-func (rec *recording) reportLockErrors(isGuest bool) {
-	events, firstFault := rec.history.Events, int64(impact.First(rec.history))
-	warned := slices.ContainsFunc(rec.warnings, func(w warning.Finding) bool { return w.Name == scenarios.ContendedError })
-	for _, e := range rec.lockErrors {
-		invoke, result := &events[e.invoked-1], &events[e.returned-1]
-		if e.returned > firstFault || tolerance.TimedOut(invoke.Wait, result.Time-invoke.Time) {
-			continue
-		}
-		rec.outcome.Errors = tally.JoinErrors(rec.outcome.Errors, []tally.Error{errorOf(e.stage, e.err)})
-		if e.undeclared && !warned {
-			warned = true
-			incident := undeclaredError(invoke, result)
-			incident.Text += "; if it means that the lock is taken, " + howToRefuse(isGuest)
-			rec.raise(scenarios.UndeclaredError, incident, incident.Text)
-		}
-	}
-	if refusals := liveness.UndeclaredRefusals(rec.outcome.Timeline); len(refusals) > 0 && !warned {
-		incident := refusals[0]
-		incident.Text += fmt.Sprintf("; if %.200q means that the lock is taken, %s",
-			events[slices.Max(incident.Events)-1].Error, howToRefuse(isGuest))
-		rec.raise(scenarios.UndeclaredError, incident, incident.Text)
-	}
-}
-
-func howToRefuse(isGuest bool) string {
-	if isGuest {
-		return "return false instead"
-	}
-	return "have Mutex.Taken accept it"
-}
-
-func undeclaredError(invoke, result *history.Event) checker.Violation {
-	return checker.Violation{
-		Kind: findings.KindNeedlessError, Key: invoke.Key, From: invoke.Time, To: result.Time,
-		Events: []int64{invoke.Index, result.Index}, Processes: []int{invoke.Process}, Nodes: []string{invoke.Node},
-		Text: fmt.Sprintf("an acquire of %s failed after %v with %.200q, which is no declared refusal; its caller had not "+
-			"given up", invoke.Node, (result.Time - invoke.Time).Round(time.Millisecond), result.Error),
-	}
 }

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -45,24 +43,6 @@ func (z *zooKeeper) pathsOf(fault *faults.Fault) []string {
 		return nodes[:min(len(nodes), 1)]
 	}
 	return []string{fault.Path}
-}
-
-// withdraw removes the violations that have become a warning. A property that has no others is skipped.
-func (o *Outcome) withdraw(warned func(checker.Violation) bool) {
-	o.Mechanisms = slices.DeleteFunc(o.Mechanisms, func(f mechanism.Finding) bool { return warned(f.Violation) })
-	for i, v := range o.Verdicts {
-		if !slices.ContainsFunc(v.Violations, warned) {
-			continue
-		}
-		if rest := slices.DeleteFunc(slices.Clone(v.Violations), warned); len(rest) > 0 {
-			v.Violations, v.Found, v.Why = rest, len(rest), rest[0].Text
-		} else {
-			v = checker.Verdict{
-				Property: v.Property, Result: checker.Unknown, Skipped: true, Why: "this scenario only warns: " + v.Why,
-			}
-		}
-		o.Verdicts[i] = v
-	}
 }
 
 func (c *testCase) oldState() string {

@@ -55,7 +55,7 @@ func (r *run) awaitOpenCalls() {
 	for i, call := range open {
 		open[i].hindered = r.isHindered(call.by)
 		if open[i].hindered {
-			r.recording.hindered = append(r.recording.hindered, call.by.node.Name())
+			r.recording.Hindered = append(r.recording.Hindered, call.by.node.Name())
 		}
 	}
 	if !slices.ContainsFunc(open, r.policy.mustReturn) || r.over() || r.world.Failed() != nil || r.isHeld() {
@@ -94,7 +94,7 @@ func (r *run) awaitOpenCalls() {
 		if !r.policy.mustReturn(call) || r.isHindered(call.by) {
 			continue
 		}
-		r.recording.overdue = append(r.recording.overdue, warning.OverdueCall{Call: call.Index, Waited: waited})
+		r.recording.Overdue = append(r.recording.Overdue, warning.OverdueCall{Call: call.Index, Waited: waited})
 		if waited >= patience {
 			call.lastTimer = call.by.process.LastTimer(openCallHorizon, false)
 			suspects = append(suspects, call)
@@ -141,7 +141,7 @@ func (r *run) stillPolls(call openCall, stop func() bool) bool {
 
 // noteCallsThatWentOn tells the explanation which calls of a job were only asleep: they have worked since.
 func (r *run) noteCallsThatWentOn(open []openCall) {
-	log := r.recording.outcome.Evidence
+	log := r.recording.Outcome.Evidence
 	if log == nil {
 		return
 	}

@@ -2,43 +2,24 @@ package runner
 
 import (
 	"cmp"
-	"fmt"
 	"hash/crc32"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/internal/base/upgrade"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/outcome"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 	"github.com/picklock-dev/picklock/sim"
 	"github.com/picklock-dev/picklock/sim/zookeeper"
 )
 
-// Oversleep says whether the waiters of a user-supplied lock skip attempts that can only be refused again, see
-// sim.Oversleep. So do clients that spin outside of an acquire, and the pauses grow after which picklock repeats an
-// acquire. The zero value skips nothing.
-type Oversleep struct {
-	// After is how many attempts of each call are never skipped.
-	After int
-	// UntilHeal makes it Sparing once liveness is checked.
-	UntilHeal bool `json:",omitempty"`
-	// Brief leaves out more of what only repeats itself: a waiter tries once for each change, and endless programs stop
-	// soon after the last fault, also on ZooKeeper. Jobs and loops ignore it.
-	Brief bool `json:",omitempty"`
-}
-
 const (
 	// One seed in eight leaves countedAttempts of each call alone, for locks that count theirs.
-	fewAttempts, countedAttempts, countingSeeds = 2, 128, 8
+	fewAttempts, countedAttempts, countingSeeds = outcome.FewAttempts, 128, 8
 	// stepsPerLease bounds how late a waiter notices a change that no event announces.
 	stepsPerLease = 4
 	// A Sparing run leaves spinningAttempts of each call alone, and has sparingSteps within the liveness bound.
-	spinningAttempts, sparingSteps = 2048, 32
-
-	afterPrefix, briefSuffix, untilHealSuffix = "after-", "-brief", "-until-heal"
+	spinningAttempts, sparingSteps = outcome.SpinningAttempts, 32
 )
 
 // OversleepOf is how a seed of a search oversleeps.
@@ -49,42 +30,6 @@ func OversleepOf(s *scenarios.Scenario, seed uint64) Oversleep {
 		o.After = countedAttempts
 	}
 	return o
-}
-
-// String is the form in replay files and scripts, such as "after-2-until-heal"; "" for the zero value.
-func (o Oversleep) String() string {
-	if o.After == 0 {
-		return ""
-	}
-	text := afterPrefix + strconv.Itoa(o.After)
-	if o.Brief {
-		text += briefSuffix
-	}
-	if o.UntilHeal {
-		text += untilHealSuffix
-	}
-	return text
-}
-
-// ParseOversleep reads what String writes.
-func ParseOversleep(text string) (o Oversleep, err error) {
-	text = upgrade.Oversleep(text)
-	number, untilHeal := strings.CutSuffix(strings.TrimPrefix(text, afterPrefix), untilHealSuffix)
-	number, o.Brief = strings.CutSuffix(number, briefSuffix)
-	o.After, err = strconv.Atoi(number)
-	if o.UntilHeal = untilHeal; err != nil || o.After < 1 || o.String() != text {
-		return Oversleep{}, fmt.Errorf("want a number of attempts, as in %s or %s", Oversleep{After: fewAttempts},
-			Oversleep{After: fewAttempts, UntilHeal: true})
-	}
-	return o, nil
-}
-
-// Sparing oversleeps only where a run could not be afforded otherwise, as when a waiter spins for minutes.
-func (o Oversleep) Sparing() Oversleep {
-	if o.After == 0 {
-		return o
-	}
-	return Oversleep{After: max(o.After, spinningAttempts)}
 }
 
 // beginOversleep lets the waiters oversleep as the setup says.
@@ -134,7 +79,7 @@ func (r *run) noteOversleep() (at time.Duration) {
 	at, overslept := r.world.Overslept()
 	pacedAt := time.Duration(r.pacing.latest.Load() - 1)
 	if overslept || pacedAt >= 0 || r.settling.cutShort {
-		r.recording.outcome.Oversleep = r.setup.Oversleep
+		r.recording.Outcome.Oversleep = r.setup.Oversleep
 	}
 	return max(at, pacedAt)
 }
@@ -180,13 +125,4 @@ func changesTree(e zookeeper.Executed) bool {
 		return e.Err == zookeeper.OK
 	}
 	return e.Created != "" || slices.ContainsFunc(e.Nested(), changesTree)
-}
-
-// violates reports whether the workload violates a property, or one of a group.
-func (o *Outcome) violates(group checker.Property) bool {
-	return slices.ContainsFunc(o.Verdicts, func(v checker.Verdict) bool {
-		return checker.Covers(group, v.Property) && slices.ContainsFunc(v.Violations, func(x checker.Violation) bool {
-			return !o.Unrecovered || x.From < o.End
-		})
-	})
 }

@@ -23,7 +23,7 @@ func TestRerunWithoutVerdictDoesNotPass(t *testing.T) {
 	} {
 		var outcome Outcome
 		outcome.Verdicts, outcome.Err = []checker.Verdict{c.verdict}, c.err
-		if got := outcome.passes(); got != c.want {
+		if got := outcome.Passes(); got != c.want {
 			t.Errorf("%s: passes() = %t, want %t", c.name, got, c.want)
 		}
 	}

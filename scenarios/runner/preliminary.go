@@ -92,7 +92,7 @@ func (c *driver) observe(of footprintKey) (footprint, error) {
 					e.script(d, rival)
 				}
 			}
-			err := d.execute(c.t).outcome.Err
+			err := d.execute(c.t).Outcome.Err
 			if _, crashed := errors.AsType[*lockcode.Crash](err); crashed || lockcode.Abandoned(err) {
 				return footprint{}, err
 			}

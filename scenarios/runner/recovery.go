@@ -2,24 +2,9 @@ package runner
 
 import (
 	"slices"
-	"time"
 
-	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 )
-
-// recovery is the record of the check that every surviving handle of a lock works like a new one.
-type recovery struct {
-	leftOut string // why it was not made
-	// begun says that the run's hash is sealed, recorded that the check's calls are in the history.
-	begun, recorded, complete bool
-	sealed                    time.Duration // when it began
-	end                       time.Duration // of those calls
-	exercised                 []string      // probes
-	failure                   *failure
-	attempts                  int
-}
 
 // checkRecovery follows the workload. Its calls are recorded only when the run is repeated because they have failed.
 func (r *run) checkRecovery() {
@@ -27,8 +12,8 @@ func (r *run) checkRecovery() {
 	if broken() || !r.rules.probes {
 		return
 	}
-	result := &r.recording.recovery
-	if result.leftOut = r.unprobeable(); result.leftOut != "" {
+	result := &r.recording.Recovery
+	if result.LeftOut = r.unprobeable(); result.LeftOut != "" {
 		r.awaitOpenCalls()
 		return
 	}
@@ -41,8 +26,9 @@ func (r *run) checkRecovery() {
 			break
 		}
 	}
-	if result.failure, result.complete = d.failure, true; result.recorded {
-		result.end = r.world.Now()
+	r.recording.failure, result.Complete = d.failure, true
+	if result.Recorded {
+		result.End = r.world.Now()
 	}
 }
 
@@ -63,12 +49,12 @@ func (r *run) unprobeable() string {
 
 // seal ends what a run reports of its workload.
 func (r *run) seal() {
-	if r.recording.recovery.begun {
+	if r.recording.Recovery.Begun {
 		return
 	}
 	r.world.Seal(r.recordsRecovery)
-	r.recording.recovery.sealed = r.world.Now()
-	r.recording.recovery.begun, r.recording.recovery.recorded = true, r.recordsRecovery
+	r.recording.Recovery.Sealed = r.world.Now()
+	r.recording.Recovery.Begun, r.recording.Recovery.Recorded = true, r.recordsRecovery
 	if r.recorder.log.Keeps, r.recorder.closed = false, !r.recordsRecovery; !r.recordsRecovery {
 		r.finishEvidence()
 	}
@@ -93,9 +79,9 @@ func (d *director) insist(probe func()) {
 			probe()
 			d.releaseAll()
 		}
-		d.recording.recovery.attempts = attempt
+		d.recording.Recovery.Attempts = attempt
 		if d.hung() { // the handle cannot be called again
-			d.recording.recovery.attempts = 1
+			d.recording.Recovery.Attempts = 1
 		}
 		if d.failure == nil || d.hung() || attempt == attempts || d.over() || d.world.Failed() != nil {
 			return
@@ -119,24 +105,10 @@ func (d *director) repeatReleases() bool {
 
 func (d *director) exercised(probes ...string) {
 	for _, probe := range probes {
-		if all := &d.recording.recovery.exercised; !slices.Contains(*all, probe) {
+		if all := &d.recording.Recovery.Exercised; !slices.Contains(*all, probe) {
 			*all = append(*all, probe)
 		}
 	}
-}
-
-// keepOnlyNewFailure drops the result of the recovery check, unless it fails a run that would pass otherwise. Saved
-// scripts of built-in locks list every event, so a run that has its verdict from the workload must keep its history.
-func (rec *recording) keepOnlyNewFailure() {
-	if rec.recovery.recorded || rec.recovery.failure != nil && !workloadViolates(rec.history) {
-		return
-	}
-	rec.recovery, rec.outcome.Unrecovered = recovery{}, false
-}
-
-func workloadViolates(h *history.History) bool {
-	tl := checker.NewTimeline(h)
-	return tl.Err == nil && checker.Overall(checker.CheckTimeline(tl, checker.RecordedOptions(h))) == checker.Violated
 }
 
 // exposure says which client machines a fault can have affected.

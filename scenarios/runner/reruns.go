@@ -22,44 +22,24 @@ func (c *driver) rerunWithoutClockFaults(o *Outcome) {
 	if len(without.setup.Plan) == len(c.setup.Plan) || c.setup.BreakAt != nil {
 		return
 	}
-	excused := !o.hasViolation()
-	if _, suspected := o.shapes(excused); !suspected {
+	excused := !o.HasViolation()
+	if _, suspected := o.Shapes(excused); !suspected {
 		return
 	}
 	without.setup.Exchanges = false
 	rec := without.record()
 	without.check(rec)
-	rerun := without.withProbeCalls(rec).outcome
+	rerun := without.withProbeCalls(rec).Outcome
 	if rerun.Err == nil && rerun.Evidence != nil {
-		shapes, _ := rerun.shapes(excused)
+		shapes, _ := rerun.Shapes(excused)
 		o.Evidence.WithoutClockFaults = &evidence.Rerun{Shapes: shapes}
 	}
-}
-
-func (o *Outcome) hasViolation() bool {
-	return slices.ContainsFunc(o.Verdicts, func(v checker.Verdict) bool { return len(v.Violations) > 0 })
-}
-
-// shapes are those of the violations, and with excused those of the excused overlaps too, which a warning explains.
-func (o *Outcome) shapes(excused bool) (shapes []string, clockSuspected bool) {
-	verdicts := slices.Clone(o.Verdicts)
-	for i, v := range verdicts {
-		for _, x := range v.ExcusedOverlaps {
-			if excused {
-				verdicts[i].Violations = append(slices.Clip(verdicts[i].Violations), x.Overlap)
-			}
-		}
-	}
-	if o.Err != nil || o.Evidence == nil || cause.Candidates(verdicts, nil, 1) == nil {
-		return nil, false
-	}
-	return cause.Join(o.Timeline, o.Timeline.Header.Lock, o.Evidence).Shapes(verdicts)
 }
 
 // rerunWithoutStalls repeats a traced case that has failed without its stalls, and adds the result to the evidence.
 // No cause blames a stall without that result.
 func (c *driver) rerunWithoutStalls(o *Outcome) {
-	if o.Err != nil || o.Evidence == nil || !cause.MayBlameStalls(o.Evidence) || !o.hasViolation() ||
+	if o.Err != nil || o.Evidence == nil || !cause.MayBlameStalls(o.Evidence) || !o.HasViolation() ||
 		c.setup.BreakAt != nil {
 		return
 	}
@@ -69,56 +49,50 @@ func (c *driver) rerunWithoutStalls(o *Outcome) {
 		return f.Kind == faults.Stall
 	})
 	without.setup.Trace, without.setup.Exchanges, without.setup.Unrecovered = sim.HashOnly, false, false
-	o.Evidence.PassesWithoutStalls = without.decide().outcome.passes()
+	o.Evidence.PassesWithoutStalls = without.decide().Outcome.Passes()
 }
 
 // rerunWithLiveContexts repeats a traced case that has failed without ending the context of any acquire, and adds the
 // result to the evidence. No cause blames a context without that result.
 func (c *driver) rerunWithLiveContexts(o *Outcome) {
-	if !c.rules.onlyExclusion || o.Err != nil || o.Evidence == nil || !o.hasViolation() || c.setup.BreakAt != nil {
+	if !c.rules.onlyExclusion || o.Err != nil || o.Evidence == nil || !o.HasViolation() || c.setup.BreakAt != nil {
 		return
 	}
 	live := *c
 	live.keepsContexts, live.setup.Trace, live.setup.Exchanges = true, sim.HashOnly, false
-	o.Evidence.PassesWithLiveContexts = live.decide().outcome.passes()
-}
-
-// passes reports whether the run ended, and its checks finished without a violation.
-func (o *Outcome) passes() bool {
-	gaveUp := slices.ContainsFunc(o.Verdicts, func(v checker.Verdict) bool { return v.GaveUp })
-	return o.Err == nil && !gaveUp && !o.hasViolation()
+	o.Evidence.PassesWithLiveContexts = live.decide().Outcome.Passes()
 }
 
 // citeWarnings adds the lock's source line to the warnings about a request or a call. Only a traced run knows it, so
 // the run is repeated for each of them.
 func (c *driver) citeWarnings(rec *recording) {
-	for i := range rec.warnings {
-		w := &rec.warnings[i]
+	for i := range rec.Warnings {
+		w := &rec.Warnings[i]
 		if w.Site == (warning.Site{}) {
 			continue
 		}
 		again := c.testCase
 		again.setup.Trace, again.setup.BreakAt, again.policy.afterwards = sim.Full, nil, endThere
 		again.evidenceAt = w.Site.At + 1
-		w.Cite(newRun(&again).execute(c.t).outcome.Evidence)
+		w.Cite(newRun(&again).execute(c.t).Outcome.Evidence)
 	}
 }
 
 // warnOfOldState makes a violation the scenario's warning, if the same run on a new server has none of its kind.
 // Any other violation does not need the old state, and fails the run.
 func (c *driver) warnOfOldState(rec *recording) {
-	o := rec.outcome
+	o := rec.Outcome
 	if !plan.OnlyWarns(c.scenario) || o.Err != nil {
 		return
 	}
-	rec.warnings, o.Incidents = nil, nil // the old state may have caused these too, and the leaks
-	o.dropLeaks()
+	rec.Warnings, o.Incidents = nil, nil // the old state may have caused these too, and the leaks
+	o.DropLeaks()
 	if checker.Overall(o.Verdicts) != checker.Violated {
 		return
 	}
 	control := *c
 	control.setup.Plan, control.setup.BreakAt = plan.WithoutOldState(c.scenario, c.setup.Plan), nil
-	fresh := control.decide().outcome
+	fresh := control.decide().Outcome
 	if fresh.Err != nil {
 		return
 	}
@@ -129,9 +103,9 @@ func (c *driver) warnOfOldState(rec *recording) {
 	for _, v := range cause.Candidates(o.Verdicts, nil, 0) {
 		if incident := v.Violation; needsOldState(incident) {
 			incident.Text = c.oldState() + ", " + incident.Text
-			rec.raise(c.scenario.Warning, incident, incident.Text)
+			rec.Raise(c.scenario.Warning, incident, incident.Text)
 			break
 		}
 	}
-	o.withdraw(needsOldState)
+	o.Withdraw(needsOldState)
 }

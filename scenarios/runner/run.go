@@ -24,7 +24,7 @@ func Run(t *testing.T, setup Setup) (*Outcome, error) {
 	}
 	rec := c.conclude()
 	c.addEvidence(rec)
-	return rec.outcome, nil
+	return rec.Outcome, nil
 }
 
 // Finish is Run for who has no use for a run that could not be finished: that is an error too.

@@ -3,7 +3,6 @@ package runner
 import (
 	"time"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -40,7 +39,7 @@ func (w *window) closed(r *run) bool {
 	if r.world.Now() > w.stalled {
 		w.stalled = r.due(w.latest, w.stall)
 	}
-	switch outcome := r.recording.outcome; {
+	switch outcome := r.recording.Outcome; {
 	case w.grants >= r.rules.grants*len(r.scenario.Programs):
 	case r.world.Now() > w.stalled:
 		outcome.Cut = measure.CutByStall
@@ -66,19 +65,10 @@ func longestRound(s *scenarios.Scenario) (longest time.Duration) {
 	return longest
 }
 
-// withinWindow drops the verdicts that a run stopped in full flow cannot give. Its clients never let up, so an unfair
-// lock must starve some, and the last calls have no time to end. A lock that is stuck is still reported.
-func (c *testCase) withinWindow(verdicts []checker.Verdict) []checker.Verdict {
-	if c.rules.grants == 0 {
-		return verdicts
-	}
-	for i, v := range verdicts {
-		undecided := v.Result == checker.Unknown && !v.GaveUp && checker.Covers(checker.Liveness, v.Property)
-		if undecided || v.Property == checker.Starvation || v.Property == checker.Recovery {
-			verdicts[i] = checker.Verdict{
-				Property: v.Property, Result: checker.Unknown, Skipped: true, Why: "the run was stopped under load",
-			}
-		}
-	}
-	return verdicts
+// stuckAfter is for how long a client must wait in vain to be stuck. The table allows for the longest timeouts of the
+// client libraries. Clients with shorter ones need only the bound of a gate, which keeps a stuck run cheap.
+func (r *run) stuckAfter() time.Duration {
+	s := r.scenario
+	allowances := r.bounds().Liveness - s.Grace
+	return min(max(s.Grace, s.RecoveryBound())+allowances, max(s.Grace, tableRecoveryBound(s)))
 }

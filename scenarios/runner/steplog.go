@@ -115,9 +115,9 @@ func (l *stepLog) sends(r *run, request requests.Request, m *sim.Message) {
 
 // steps lists what the actor did, in order and with repetitions.
 func (l *stepLog) steps(rec *recording) (all []survey.Step) {
-	tl := checker.NewTimeline(rec.history)
-	joined := ledger.Join(tl.History, tl.Calls(), tl.Header.Lock, tl.IsMutex(), rec.outcome.Evidence)
-	states := statesOf(rec.history)
+	tl := checker.NewTimeline(rec.History)
+	joined := ledger.Join(tl.History, tl.Calls(), tl.Header.Lock, tl.IsMutex(), rec.Outcome.Evidence)
+	states := statesOf(rec.History)
 	add := func(step plan.Step, after int, id survey.Identity) {
 		state := states[after]
 		step.Phase, step.InCall = state.phase, state.inCall

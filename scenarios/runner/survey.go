@@ -114,10 +114,10 @@ func (c *testCase) enumerated(rec *recording) *tally.Case {
 	if step := one.Step; step != nil {
 		result.Step, result.Source, result.Under = step.Name, step.Source, step.Under
 	}
-	if allInjected(rec.outcome) && (rec.gap.raced || !one.Races()) && rec.unsupported == "" {
+	if allInjected(rec.Outcome) && (rec.gap.raced || !one.Races()) && rec.Unsupported == "" {
 		result.Reached = 1
 	}
-	if checker.Overall(rec.outcome.Verdicts) == checker.Violated {
+	if checker.Overall(rec.Outcome.Verdicts) == checker.Violated {
 		result.Violated = 1
 	}
 	return result

@@ -6,6 +6,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/scenarios/internal/judge"
 )
 
 // symptom is a way to fail a probe. Its text continues a sentence that begins with the client's name.
@@ -36,31 +37,16 @@ var (
 	tokenFell         = symptom{history.ProbeToken, "got token %d and, after the lock had been unused for %s, token %d"}
 )
 
-// addProbes ends the history with the results of the recovery check. After a failure nothing counts as passed.
-func (rec *recording) addProbes() {
-	h, result := rec.history, &rec.recovery
-	add := func(e history.Event) {
-		n := len(h.Events)
-		e.Index, e.Process, e.F, e.Time = int64(n)+1, history.ProcessFault, history.Probe, max(result.end, h.Events[n-1].Time)
-		h.Events = append(h.Events, e)
+// describe is nil if there is no failure.
+func (f *failure) describe(recorded bool) *judge.Failure {
+	if f == nil {
+		return nil
 	}
-	switch f := result.failure; {
-	case result.leftOut != "":
-		add(history.Event{Type: history.Info, Error: result.leftOut})
-	case f != nil:
-		e := history.Event{
-			Type: history.Fail, Key: h.Header.Lock, Node: f.by.node.Name(), Command: f.symptom.probe, Error: f.String(),
-			Count: int64(result.attempts),
-		}
-		if result.recorded {
-			e.Call = f.call.Index
-		}
-		add(e)
-	case result.complete:
-		for _, probe := range result.exercised {
-			add(history.Event{Type: history.OK, Command: probe})
-		}
+	described := &judge.Failure{Node: f.by.node.Name(), Probe: f.symptom.probe, Text: f.String()}
+	if recorded {
+		described.Call = f.call.Index
 	}
+	return described
 }
 
 func (f *failure) String() string {

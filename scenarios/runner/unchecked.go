@@ -61,25 +61,25 @@ func (c *driver) recordUnchecked() (*Recorded, error) {
 	r := newRun(&c.testCase)
 	r.turn = &firstTurn{}
 	rec := r.execute(c.t)
-	o := rec.outcome
+	o := rec.Outcome
 	var ttl time.Duration
 	if len(o.Plan) == 0 {
-		ttl = firstTTL(rec.history, c.footprint.keys)
+		ttl = firstTTL(rec.History, c.footprint.keys)
 	}
 	_, aborted := errors.AsType[*lockcode.Abort](o.Err)
 	switch {
 	case aborted:
-		rec.endAborted()
-	case rec.unsupported != "":
-		rec.endUnsupported(rec.unsupported)
+		rec.EndAborted()
+	case rec.Unsupported != "":
+		rec.EndUnsupported(rec.Unsupported)
 	default:
-		room.Store(int64(len(rec.history.Events)) * 5 / 4)
+		room.Store(int64(len(rec.History.Events)) * 5 / 4)
 	}
 	if o.Err != nil {
 		return nil, o.Err
 	}
 	return &Recorded{
-		History: rec.history, Plan: o.Plan, Strikes: o.Strikes, Origins: o.Origins, Oversleep: o.Oversleep,
+		History: rec.History, Plan: o.Plan, Strikes: o.Strikes, Origins: o.Origins, Oversleep: o.Oversleep,
 		Hash: o.Hash, Events: o.Events, Trace: o.Trace, Leaks: o.Leaks,
 		Moments: r.turn.log.Moments(), AwaitedReplicas: r.turn.replicas, FixedLease: c.footprint.Fixed, TTL: ttl,
 	}, nil

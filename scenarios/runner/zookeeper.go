@@ -119,7 +119,7 @@ func createsTTLNode(e zookeeper.Executed) bool {
 // within the timeout, or answers it afterwards. The checker decides whether the lock had to allow for that.
 func (z *zooKeeper) noteStaleSession(e zookeeper.Executed) {
 	c := z.queue.sessions[e.Session]
-	if z.ensemble == nil || e.Again || c == nil || z.run.recording.outcome.End != 0 || c.link.unused(uint64(e.Session)) {
+	if z.ensemble == nil || e.Again || c == nil || z.run.recording.Outcome.End != 0 || c.link.unused(uint64(e.Session)) {
 		return
 	}
 	early := slices.Contains(z.expired, e.Session) // a follower that has not heard of the end still answers

@@ -1,13 +1,13 @@
-package runner
+package judge
 
 import (
 	"slices"
-	"time"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/anomaly/verdict"
 	"github.com/picklock-dev/picklock/checker/findings"
 	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/scenarios/internal/outcome"
 )
 
 // furtherProperties are those that a measurement asks of the gate's checker. Mutual exclusion is among them only
@@ -21,24 +21,24 @@ func furtherProperties(recorded []checker.Property) []checker.Property {
 
 // addTableResults puts the five results before the further properties. Of a run that was cut short, only what it has
 // violated is known.
-func (rec *recording) addTableResults() {
-	o := rec.outcome
+func (rec *Recording) addTableResults() {
+	o := rec.Outcome
 	results, further := verdict.Of(o.Timeline), verdict.Without(o.Verdicts)
-	if o.Timeline.Unsupported() != "" || o.violates(checker.LockCode) {
+	if o.Timeline.Unsupported() != "" || o.Violates(checker.LockCode) {
 		results = slices.DeleteFunc(results, func(v checker.Verdict) bool { return v.Result != checker.Violated })
 	}
 	o.Verdicts = append(results, further...)
-	if !o.violates(checker.MutualExclusion) { // the calls of the recovery check can have an overlap of their own
+	if !o.Violates(checker.MutualExclusion) { // the calls of the recovery check can have an overlap of their own
 		o.Mechanisms = slices.DeleteFunc(o.Mechanisms, func(f mechanism.Finding) bool {
 			return f.Property == checker.MutualExclusion
 		})
 		return
 	}
-	o.attachPatterns(results[0].Violations[0])
+	attachPatterns(o, results[0].Violations[0])
 }
 
 // attachPatterns makes the bug patterns that were found for an overlap explain its verdict, and puts them first.
-func (o *Outcome) attachPatterns(overlap checker.Violation) {
+func attachPatterns(o *outcome.Outcome, overlap checker.Violation) {
 	isOther := func(process int) bool { return !slices.Contains(overlap.Processes, process) }
 	var attached, others []mechanism.Finding
 	for _, f := range o.Mechanisms {
@@ -52,12 +52,4 @@ func (o *Outcome) attachPatterns(overlap checker.Violation) {
 		attached = append(attached, f)
 	}
 	o.Mechanisms = append(attached, others...)
-}
-
-// stuckAfter is for how long a client must wait in vain to be stuck. The table allows for the longest timeouts of the
-// client libraries. Clients with shorter ones need only the bound of a gate, which keeps a stuck run cheap.
-func (r *run) stuckAfter() time.Duration {
-	s := r.scenario
-	allowances := r.bounds().Liveness - s.Grace
-	return min(max(s.Grace, s.RecoveryBound())+allowances, max(s.Grace, tableRecoveryBound(s)))
 }
