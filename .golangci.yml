@@ -218,6 +218,11 @@ linters:
           files: ["${config-path}/scenarios/{internal,redisclient}/**", "!$test"]
           deny:
             - {pkg: github.com/picklock-dev/picklock/scenarios/runner, desc: "it is built on these packages"}
+        # Each package that sees the types of go-redis compiles about 3,000 methods again.
+        go-redis:
+          files: ["${config-path}/scenarios/{runner,internal}/**", "!$test"]
+          deny:
+            - {pkg: github.com/redis/go-redis/v9, desc: "put it behind package redisclient"}
         judge:
           files: ["${config-path}/scenarios/internal/{judge,outcome}/**", "!$test"]
           deny:

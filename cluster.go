@@ -12,11 +12,11 @@ import (
 // [Machine.Redis]. Like any ClusterClient it follows redirections and resends after network errors, up to MaxRedirects
 // times. Other cluster clients take [Machine.Servers] and [Machine.Dial].
 func (m *Machine) Cluster(change ...func(*redis.ClusterOptions)) *redis.ClusterClient {
-	o := linked().RedisOptions(m.env, "")
+	o := linkedRedis().Options(m.env, "")
 	options := &redis.ClusterOptions{
 		Addrs: m.Servers(),
 		Dialer: func(ctx context.Context, network, address string) (net.Conn, error) {
-			return linked().RedisOptions(m.env, address).Dialer(ctx, network, address)
+			return linkedRedis().Options(m.env, address).Dialer(ctx, network, address)
 		},
 		Protocol: o.Protocol, DisableIdentity: true, PoolSize: o.PoolSize, DialerRetries: o.DialerRetries,
 		PipelinePoolSize: o.PipelinePoolSize, MinRetryBackoff: o.MinRetryBackoff, MaxRetryBackoff: o.MaxRetryBackoff,

@@ -11,9 +11,6 @@ import (
 
 // simulator is runner.Simulator. Only a program that has it can make a Machine.
 type simulator interface {
-	RedisOptions(env impl.Environment, server string) *redis.Options
-	NewRedisClient(machine context.Context, options *redis.Options) *redis.Client
-	FromGoRedis(client *redis.Client) impl.Redis
 	Inherit(f func()) func()
 	Local(key any, create func() any) (any, bool)
 	Abort(message string) bool
@@ -24,4 +21,17 @@ type simulator interface {
 func linked() simulator {
 	s, _ := declared.Simulator.(simulator)
 	return s
+}
+
+// redisClients is redisclient.Linked. It is apart from the simulator, so that the runner sees no type of go-redis.
+type redisClients interface {
+	Options(env impl.Environment, server string) *redis.Options
+	New(machine context.Context, options *redis.Options) *redis.Client
+	FromGoRedis(client *redis.Client) impl.Redis
+}
+
+// linkedRedis is nil where linked is.
+func linkedRedis() redisClients {
+	clients, _ := declared.RedisClients.(redisClients)
+	return clients
 }

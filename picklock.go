@@ -176,11 +176,11 @@ func (m *Machine) Redis(change ...func(*redis.Options)) *redis.Client { return m
 func (m *Machine) Redises(change ...func(*redis.Options)) []*redis.Client {
 	var clients []*redis.Client
 	for _, server := range m.env.Servers {
-		options := linked().RedisOptions(m.env, server)
+		options := linkedRedis().Options(m.env, server)
 		for _, f := range change {
 			f(options)
 		}
-		client := linked().NewRedisClient(m.env.Context, options)
+		client := linkedRedis().New(m.env.Context, options)
 		m.Cleanup(func() { _ = client.Close() })
 		clients = append(clients, client)
 	}
@@ -191,7 +191,7 @@ func (m *Machine) Redises(change ...func(*redis.Options)) []*redis.Client {
 // other client finds a Sentinel at port 26379 of each server, and the name of the primary there is that of the server.
 func (m *Machine) Failover() *redis.FailoverOptions {
 	server, _, _ := strings.Cut(m.env.Servers[0], ":")
-	o := linked().RedisOptions(m.env, "")
+	o := linkedRedis().Options(m.env, "")
 	return &redis.FailoverOptions{
 		MasterName: server, SentinelAddrs: []string{server + ":26379"}, Dialer: m.env.Dial,
 		Protocol: o.Protocol, DisableIdentity: true, PoolSize: o.PoolSize, DialerRetries: o.DialerRetries,
@@ -225,7 +225,7 @@ func (m *Machine) Environment() impl.Environment {
 		return env
 	}
 	for _, client := range m.Redises() {
-		env.Redises = append(env.Redises, linked().FromGoRedis(client))
+		env.Redises = append(env.Redises, linkedRedis().FromGoRedis(client))
 	}
 	if len(env.Redises) == 1 {
 		env.Redis = env.Redises[0]

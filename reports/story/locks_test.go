@@ -9,6 +9,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/scenarios/redisclient"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
@@ -25,7 +26,7 @@ func registerBroken(bug, backend string) {
 		New: func(env impl.Environment, settings impl.Settings) (impl.Lock, error) {
 			l := &brokenLock{bug: bug, key: settings.Name, token: "token-" + env.Machine, env: env}
 			for i := 0; i < len(env.Servers) && env.ZooKeeper == nil; i++ {
-				client := redis.NewClient(runner.RedisOptions(env.Context, env.Dial, env.Servers[i]))
+				client := redis.NewClient(redisclient.Options(env.Context, env.Dial, env.Servers[i]))
 				context.AfterFunc(env.Context, func() { _ = client.Close() })
 				l.servers = append(l.servers, client)
 			}

@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/redislock"
 	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/scenarios/redisclient"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
@@ -62,7 +63,7 @@ func supplied(t *testing.T, scenario string, gullible func(*timed, bool) bool) S
 	entry := impl.Entry{
 		Name: "user/timed", Backend: "redis", Library: true, Lease: time.Second,
 		New: func(env impl.Environment, s impl.Settings) (impl.Lock, error) {
-			client := redis.NewClient(runner.RedisOptions(env.Context, env.Dial, env.Servers[0]))
+			client := redis.NewClient(redisclient.Options(env.Context, env.Dial, env.Servers[0]))
 			context.AfterFunc(env.Context, func() { client.Close() })
 			env.Redis = redislock.FromGoRedis(client)
 			_, err := env.Redis.Do(env.Context, "PING")

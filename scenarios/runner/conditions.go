@@ -4,44 +4,20 @@ import (
 	"context"
 	"time"
 
-	goredis "github.com/redis/go-redis/v9"
-
 	"github.com/picklock-dev/picklock/internal/base/declared"
-	"github.com/picklock-dev/picklock/scenarios"
-	"github.com/picklock-dev/picklock/sim"
+	"github.com/picklock-dev/picklock/scenarios/redisclient"
 )
 
-type (
-	scenarioKey struct{}
-	rulesKey    struct{}
-)
-
-// machineContext ends with the client's machine, and carries the scenario's client settings to RedisOptions.
+// machineContext ends with the client's machine, and carries the scenario's settings for its Redis clients.
 func (c *client) machineContext() context.Context {
-	ctx := context.WithValue(c.process.Context(), scenarioKey{}, c.run.scenario)
-	return declared.WithStandIn(context.WithValue(ctx, rulesKey{}, &c.run.rules), standIn{c})
+	return declared.WithStandIn(redisclient.WithSettings(c.process.Context(), c.redisSettings()), standIn{c})
 }
 
-// retryBackoff replaces go-redis's random backoff, whose generator is shared by the whole process.
-const retryBackoff = 15 * time.Millisecond
-
-// applyScenario sets the client options that the machine's scenario asks for.
-func applyScenario(machine context.Context, o *goredis.Options) *goredis.Options {
-	s, ok := machine.Value(scenarioKey{}).(*scenarios.Scenario)
-	if !ok {
-		return o
+func (c *client) redisSettings() redisclient.Settings {
+	s := c.run.scenario
+	return redisclient.Settings{
+		Defaults: c.run.rules.clientDefaults, Pool: s.Pool, Retries: s.Retries, IdleConnections: s.IdleConnections,
 	}
-	if machine.Value(rulesKey{}).(*rules).clientDefaults { // zero selects the default of the user's version of go-redis
-		o.Protocol, o.MaxRetries, o.DialerRetries, o.ReadTimeout, o.WriteTimeout, o.DialTimeout = 0, 0, 0, 0, 0, 0
-		o.PipelinePoolSize, o.MinRetryBackoff, o.MaxRetryBackoff = 0, retryBackoff, retryBackoff
-	}
-	if s.Pool > 0 && sim.Instrumented() { // see poolSize
-		o.PoolSize = s.Pool
-	}
-	if s.Retries > 0 {
-		o.MaxRetries = s.Retries
-	}
-	return o
 }
 
 // awaitHandle gives a thread the handle of its machine's first thread, whose New may take time.

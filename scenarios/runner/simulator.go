@@ -1,16 +1,12 @@
 package runner
 
 import (
-	"context"
 	"fmt"
 	"slices"
-
-	goredis "github.com/redis/go-redis/v9"
 
 	"github.com/picklock-dev/picklock/checker/explain/accepted"
 	"github.com/picklock-dev/picklock/checker/facts/subject"
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/impl/redislock"
 	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/sim"
@@ -21,19 +17,6 @@ import (
 type Simulator struct{}
 
 func init() { declared.Simulator = Simulator{} }
-
-// RedisOptions is the function of that name, for a machine.
-func (Simulator) RedisOptions(env impl.Environment, server string) *goredis.Options {
-	return RedisOptions(env.Context, env.Dial, server)
-}
-
-// NewRedisClient is the function of that name.
-func (Simulator) NewRedisClient(machine context.Context, options *goredis.Options) *goredis.Client {
-	return NewRedisClient(machine, options)
-}
-
-// FromGoRedis is redislock.FromGoRedis.
-func (Simulator) FromGoRedis(client *goredis.Client) impl.Redis { return redislock.FromGoRedis(client) }
 
 // Inherit is sim.Inherit.
 func (Simulator) Inherit(f func()) func() { return sim.Inherit(f) }

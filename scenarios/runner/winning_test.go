@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/chance"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/redisclient"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -46,7 +47,7 @@ func registerLibrary(t *testing.T, name string, timeouts bool, lock func(drawing
 	Register(impl.Entry{
 		Name: name, Backend: "redis", Library: true,
 		New: func(env impl.Environment, settings impl.Settings) (impl.Lock, error) {
-			options := RedisOptions(env.Context, env.Dial, env.Servers[0])
+			options := redisclient.Options(env.Context, env.Dial, env.Servers[0])
 			options.ContextTimeoutEnabled = timeouts
 			client := goredis.NewClient(options)
 			context.AfterFunc(env.Context, func() { _ = client.Close() })

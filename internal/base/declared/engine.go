@@ -12,6 +12,9 @@ const (
 // without importing it, so that the plain build of a user's test does not compile the engine.
 var Simulator any
 
+// RedisClients is redisclient.Linked, in the same way. The runner imports that package.
+var RedisClients any
+
 // A sweep varies these by itself, unless the lock reads a parameter of that name.
 const (
 	ServersParameter = "servers"

@@ -22,6 +22,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/chance"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/redisclient"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
@@ -68,7 +69,7 @@ type setLock struct {
 
 func usersEntry(name, mode string) impl.Entry {
 	create := func(env impl.Environment, settings impl.Settings) (impl.Lock, error) {
-		client := goredis.NewClient(runner.RedisOptions(env.Context, env.Dial, env.Servers[0]))
+		client := goredis.NewClient(redisclient.Options(env.Context, env.Dial, env.Servers[0]))
 		context.AfterFunc(env.Context, func() { _ = client.Close() })
 		owner := settings.Owner.String()
 		return &setLock{redis: client, key: settings.Name, owner: owner, mode: mode, lease: settings.Lease}, nil

@@ -19,6 +19,7 @@ import (
 	"github.com/picklock-dev/picklock/impl/redislock"
 	"github.com/picklock-dev/picklock/internal/base/chance"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/redisclient"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
@@ -86,7 +87,7 @@ func withClusterClient(t *testing.T, l *lock) *runner.Locks {
 		client := redis.NewClusterClient(&redis.ClusterOptions{
 			Addrs: env.Servers, MinRetryBackoff: -1, MaxRetryBackoff: -1,
 			NewClient: func(node *redis.Options) *redis.Client {
-				options := runner.RedisOptions(env.Context, withoutResubscribing(env.Dial), node.Addr)
+				options := redisclient.Options(env.Context, withoutResubscribing(env.Dial), node.Addr)
 				options.Addr = node.Addr
 				return redis.NewClient(options)
 			},

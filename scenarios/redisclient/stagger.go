@@ -1,4 +1,4 @@
-package runner
+package redisclient
 
 import (
 	"context"
@@ -9,7 +9,8 @@ import (
 	"github.com/picklock-dev/picklock/sim"
 )
 
-type dialFunc = func(ctx context.Context, network, address string) (net.Conn, error)
+// Dialer opens a connection.
+type Dialer = func(ctx context.Context, network, address string) (net.Conn, error)
 
 // staggeredDialer opens the go-redis connections of a built-in lock, which never report two failures in one instant.
 //
@@ -23,8 +24,9 @@ type staggeredDialer struct {
 	free  time.Duration // the first instant that no failure has
 }
 
-func (c *client) redisDialer() dialFunc {
-	d := &staggeredDialer{world: c.run.world, process: c.process, free: c.run.world.Now()}
+// Staggered returns the dialer for the built-in lock of a process.
+func Staggered(world *sim.World, process *sim.Process) Dialer {
+	d := &staggeredDialer{world: world, process: process, free: world.Now()}
 	return d.dial
 }
 

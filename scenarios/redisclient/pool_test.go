@@ -1,20 +1,17 @@
-package runner
+package redisclient
 
 import (
-	"context"
 	"testing"
 
 	"github.com/alicebob/miniredis/v2"
 	goredis "github.com/redis/go-redis/v9"
-
-	"github.com/picklock-dev/picklock/scenarios"
 )
 
 func TestIdleConnections(t *testing.T) {
 	server := miniredis.RunT(t)
 	for _, test := range []struct{ idle, poolSize, want int }{{0, 10, 1}, {3, 10, 3}, {3, 2, 2}} {
-		machine := context.WithValue(t.Context(), scenarioKey{}, &scenarios.Scenario{IdleConnections: test.idle})
-		client := NewRedisClient(machine, &goredis.Options{Addr: server.Addr(), PoolSize: test.poolSize})
+		machine := WithSettings(t.Context(), Settings{IdleConnections: test.idle})
+		client := New(machine, &goredis.Options{Addr: server.Addr(), PoolSize: test.poolSize})
 		before := client.PoolStats().TotalConns
 		err := client.Set(machine, "key", "value", 0).Err()
 		if idle := int(client.PoolStats().IdleConns); err != nil || before != 0 || idle != test.want {

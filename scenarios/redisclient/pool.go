@@ -1,19 +1,17 @@
-package runner
+package redisclient
 
 import (
 	"context"
 	"sync/atomic"
 
 	goredis "github.com/redis/go-redis/v9"
-
-	"github.com/picklock-dev/picklock/scenarios"
 )
 
-// NewRedisClient makes a machine's go-redis client from its [RedisOptions], with the idle connections of the scenario.
+// New makes a machine's go-redis client from its [Options], with the idle connections of the scenario.
 // During a partition, a request then leaves on one of them, where it would otherwise wait for a dial.
-func NewRedisClient(machine context.Context, options *goredis.Options) *goredis.Client {
+func New(machine context.Context, options *goredis.Options) *goredis.Client {
 	client := goredis.NewClient(options)
-	if s, ok := machine.Value(scenarioKey{}).(*scenarios.Scenario); ok && s.IdleConnections > 0 {
+	if s := settingsOf(machine); s.IdleConnections > 0 {
 		client.AddHook(&poolFiller{client: client, connections: min(s.IdleConnections, client.Options().PoolSize)})
 	}
 	return client
