@@ -75,7 +75,7 @@ func TestJobTutorial(t *testing.T) {
 	}
 	fixed = patched(fixed, blocks["diff"][1])
 	printed = step(fixed, job, command+" --seeds 1-2", cli.ExitExpected)
-	if !strings.Contains(printed, "has a stub for a database") {
+	if !strings.Contains(printed, "stubs store nothing") {
 		t.Errorf("the pass of a draft does not name its stubs:\n%s", printed)
 	}
 

@@ -38,7 +38,9 @@ type functions struct {
 	lastDuty   time.Duration
 	// workIsDone says that a call of an aimed run has worked and returned without an error.
 	workIsDone bool
-	database   *database
+	// written has the keys that the machines have written. Any of them can be a further lock.
+	written  map[string]bool
+	database *database
 	// asserting says that the invariant is being evaluated.
 	asserting bool
 	// account counts how the calls have ended.
@@ -66,6 +68,8 @@ type functionCall struct {
 	enteredStandIn, workSucceeded bool
 	// lockRequests counts the requests for a lock key that its machine has sent during the call.
 	lockRequests int
+	// sharedRequests counts those, and the requests for any other key that a machine has written.
+	sharedRequests int
 	// wroteUntested says that it has written a key which is known neither as a lock nor as data.
 	wroteUntested bool
 

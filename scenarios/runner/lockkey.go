@@ -27,6 +27,12 @@ func (r *run) isDataKey(key string) bool { return r.footprint.known() && !r.isLo
 
 // noteWrite adds a lock key with a new name to the history's header. by is nil for a third party.
 func (r *run) noteWrite(by *client, key string) {
+	if by != nil && r.policy.ownKeys {
+		if r.written == nil {
+			r.written = map[string]bool{}
+		}
+		r.written[key] = true
+	}
 	switch f := &r.footprint; {
 	case !f.known():
 	case f.locks.IsUntested(key):
@@ -37,9 +43,18 @@ func (r *run) noteWrite(by *client, key string) {
 	}
 }
 
-// noteLockRequest tells the calls of a machine that it has sent a request which reads or writes the lock.
-func (r *run) noteLockRequest(by *client) {
-	r.forCallsOf(by, func(call *functionCall) { call.lockRequests++ })
+// noteRequest tells the calls of a machine that it has sent a request for some keys, and whether that reads or writes
+// the lock.
+func (r *run) noteRequest(by *client, meetsLock bool, keys ...string) {
+	if !meetsLock && !slices.ContainsFunc(keys, func(key string) bool { return r.written[key] }) {
+		return
+	}
+	r.forCallsOf(by, func(call *functionCall) {
+		call.sharedRequests++
+		if meetsLock {
+			call.lockRequests++
+		}
+	})
 }
 
 // forCallsOf visits the latest call of each thread on a client's machine.

@@ -36,16 +36,16 @@ type openCall struct {
 	served time.Duration
 	// silences counts the searches that have found a moment at which nothing worked for it.
 	silences int
-	// hindered and lockRequests, which is that of its job's call, are as at the end of the workload.
-	hindered     bool
-	lockRequests int
+	// hindered and sharedRequests, which is that of its job's call, are as at the end of the workload.
+	hindered       bool
+	sharedRequests int
 }
 
-// isDoneWithLock reports whether it is the call of a job that has worked, and has not asked for the lock since the end
-// of the workload.
+// isDoneWithLock reports whether it is the call of a job that has worked, and since the end of the workload has asked
+// for nothing that the job writes. Any such key can be a lock that the experiments have not proved.
 func (call openCall) isDoneWithLock() bool {
 	job := call.by.function
-	return job != nil && call.Kind == faults.Release && job.lockRequests == call.lockRequests
+	return job != nil && call.Kind == faults.Release && job.sharedRequests == call.sharedRequests
 }
 
 // awaitOpenCalls lets the world go on. Open calls are overdue if all of them outlast the patience or the events.
@@ -182,7 +182,7 @@ func (r *run) openCalls() (open []openCall) {
 		if call := c.calls.Latest(); call != nil && call.Index > 0 && call.IsUnderWay() && !c.calls.Dead {
 			next := openCall{Call: call, by: c}
 			if c.function != nil {
-				next.lockRequests = c.function.lockRequests
+				next.sharedRequests = c.function.sharedRequests
 			}
 			open = append(open, next)
 		}

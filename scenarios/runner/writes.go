@@ -105,8 +105,8 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 		_, w.run.answered = w.cluster.FirstWrite()
 	}
 	w.noteOrigin(machine, server, e)
-	if w.run.policy.ownKeys && w.meetsLock(e) {
-		w.run.noteLockRequest(w.run.recorder.clients[e.Conn])
+	if w.run.policy.ownKeys {
+		w.run.noteRequest(w.run.recorder.clients[e.Conn], w.meetsLock(e), e.Keys()...)
 	}
 	checks := w.run.recorder.history.Header.Checks
 	if !e.Changed() {

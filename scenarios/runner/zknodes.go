@@ -33,9 +33,7 @@ func (w *nodeWatcher) executed(e zookeeper.Executed, by *client) {
 		Value: cmp.Or(e.Created, e.Path),
 	}
 	isQueue := strings.HasPrefix(op, "getChildren") && w.isAboveLock(e.Path)
-	if isQueue || r.isLockKey(event.Value) {
-		r.noteLockRequest(by)
-	}
+	r.noteRequest(by, isQueue || r.isLockKey(event.Value), event.Value)
 	switch writes := e.Created != "" || op == "setData" || op == "delete"; {
 	case e.Err != zookeeper.OK:
 		return

@@ -111,7 +111,7 @@ var (
 		Name: "hung-call",
 		Repair: &Repair{
 			steps: only("Give the client a timeout for connecting and for each request, and give the wait for the lock a " +
-				"limit."),
+				"limit. If the call sleeps or polls after its work, check that it ends, or accept the warning."),
 			Why: "A request or a reply can be lost without any error, and many clients wait for ever by default.",
 		},
 	})

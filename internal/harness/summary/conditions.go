@@ -194,8 +194,8 @@ func (p *pass) unchecked() string {
 	}
 	add(isJob && g.Job.Every == 0 && !handler.MaySkip, repeats)
 	add(!handler.Invariant && slices.ContainsFunc(p.rows, hasStubs),
-		"stale data, such as a read before the lock is taken, since the draft has a stub for a database, and that "+
-			"stores nothing (keep the data in m.store, and add an invariant)")
+		"stale data, such as a read before the lock is taken, since a draft's stubs store nothing (if one stands "+
+			"for a database, keep its data in m.store, and add an invariant)")
 	add(g.Job.Every > 0 && !handler.Invariant,
 		"whether a fault makes the job repeat its work in one period, for example a crash just after the work")
 	add(isJob && handler.MaySkip && !handler.Concurrent,

@@ -64,6 +64,8 @@ func (b *billing) awaitReceipt(ctx context.Context) error {
 	for range polls {
 		if b.bug == "waits for its lock again" { // XX never sets a free lock
 			b.db.SetXX(ctx, b.key, "again", jobLease)
+		} else if b.bug == "waits for a second lock" { // its own first attempt has taken that
+			b.db.SetNX(ctx, "statistics", "taken", 0)
 		} else if b.db.Exists(ctx, "receipt").Val() == 1 {
 			break
 		}

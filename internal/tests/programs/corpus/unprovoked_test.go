@@ -49,6 +49,10 @@ var unprovokedRows = []row{
 		design: receiptJob, bug: "waits for its lock again", scenario: afterFailedWork,
 		defect: "stuck/open/polling", blames: "billing.awaitReceipt",
 	},
+	{
+		design: receiptJob, bug: "waits for a second lock", scenario: afterFailedWork,
+		defect: "stuck/open/polling", blames: "billing.awaitReceipt",
+	},
 	{design: openCall("Job"), scenario: afterFailedWork, warning: scenarios.HungCall},
 	{design: openCall("SleepsBesideHeartbeat"), scenario: afterFailedWork, warning: scenarios.HungCall},
 	{design: openCall("PollsForFiveMinutes"), scenario: afterFailedWork, warning: scenarios.HungCall},
