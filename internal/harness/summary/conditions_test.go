@@ -64,7 +64,8 @@ func TestAPassNamesItsWarnings(t *testing.T) {
 	s := passOf("TestLock", impl.Guarantees{}, campaign.Tally{
 		Leniency: tally.Leniency{Limitations: []string{"eviction", "pause", "stale-session"}},
 	})
-	for name, strength := range map[string]decide.Strength{"stale-session": decide.Serious, "no-lock-delay": decide.Common} {
+	strengths := map[string]decide.Strength{"stale-session": decide.Serious, "no-lock-delay": decide.Common}
+	for name, strength := range strengths {
 		s.Warnings = append(s.Warnings, decide.Warning{Defect: decide.Defect{Name: name, Row: s.Rows[0]}, Strength: strength})
 	}
 	got := strings.Join(s.ConditionLines(), "\n") + "\n"
