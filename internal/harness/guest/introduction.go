@@ -29,9 +29,9 @@ func (i *Introduction) Err() error {
 	return nil
 }
 
-// Introduce starts the first guest of a file, and settles what the file declares. It needs a worker process. The guest
+// introduce starts the first guest of a file, and settles what the file declares. It needs a worker process. The guest
 // is nil if none has started.
-func Introduce(ctx context.Context, launch Launch) (g *Guest, i Introduction) {
+func introduce(ctx context.Context, launch Launch) (g *Guest, i Introduction) {
 	g, err := Start(ctx, launch)
 	if err == nil {
 		err = g.settle()
@@ -55,7 +55,7 @@ func (g *Guest) settle() error {
 	return g.SettleInvariants(uses)
 }
 
-// CanServe reports whether a guest is alive, and confined as the further guests of its launch are.
-func (g *Guest) CanServe() bool {
+// canServe reports whether a guest is alive, and confined as the further guests of its launch are.
+func (g *Guest) canServe() bool {
 	return g != nil && g.process.failure == nil && (g.process.guard != nil) == g.launch.Confinement.Guarded
 }

@@ -53,7 +53,7 @@ func (l *guestLoader) load(ctx context.Context, launch guest.Launch, shared []st
 	return f, cmp.Or(ctx.Err(), os.WriteFile(f.Build, fmt.Append(nil, sums, shared), 0o600))
 }
 
-func (l *guestLoader) greet(ctx context.Context, launch guest.Launch, flag string) (hello greeting, err error) {
+func (l *guestLoader) greet(ctx context.Context, launch guest.Launch, flag string) (hello guest.Greeting, err error) {
 	if err = l.runs.Start(ctx, guestWorker(l.program, launch, flag), &hello); !hello.Serves {
 		l.runs.Close()
 	}
