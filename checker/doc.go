@@ -18,6 +18,10 @@
 // hard to decide. A property that the lock does not guarantee is marked as Skipped and not judged. A Violation names
 // the events that show it and says in one sentence what went wrong.
 //
+// properties.go lists the properties. Each is a function in one of five families under checker/property, and a family
+// may import those before it: exclusion (who holds at once), answers (the results of calls), writes (what calls do to
+// records and to the resource), liveness (waits, errors and leftovers) and jobs (jobs and leader loops).
+//
 // # Claims
 //
 // Most properties rest on the claims of package timeline: the times during which a client may rightly believe that it

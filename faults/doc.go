@@ -11,4 +11,7 @@
 //
 // docs/reference/faults.md has every kind with its syntax and an example. A [Swarm] makes plans by itself: each seed
 // switches a random subset of the kinds off and draws how often the others strike from a wide range.
+//
+// A fault's text passes through parse.go and plan.go to the [Injector], whose strike.go has the effect of each kind.
+// Package faultkind has a row for each kind, and package servers the effects on a server's data.
 package faults

@@ -6,5 +6,8 @@
 //
 // The directory library has the scenarios for the built-in locks. suite, jobs and loops have those that any lock, job
 // and leader loop must pass. Package runner runs one once, package campaign with many seeds, and package search shrinks
-// what breaks a lock.
+// what breaks a lock. Package strategy has the timing of messages, exhaustive searches every schedule, and envelope
+// searches for thresholds. Packages confirm and realload run on real servers.
+//
+// file.go reads and writes a scenario's keys, and variation.go sets a value that a sweep varies.
 package scenarios

@@ -5,6 +5,10 @@
 // It excuses nothing, since it does not know what the lock promises. It reads the clients' calls and the resource's
 // log, and for linearizability also when the servers could expire a hold. It shares no rule with package checker. That
 // makes it a second opinion on that package, and the check behind the table of "picklock compare".
+//
+// model.go is the Porcupine model of mutual exclusion, and linearizability.go that of the second verdict. search.go
+// gives the second only the stretch around an overlap. Only expiry.go reads the servers' events and clocks. Package
+// verdict names the results, and words them.
 package anomaly
 
 import (
