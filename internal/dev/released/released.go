@@ -12,7 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
-const commit = "139fed66"
+const commit = "21449377"
 
 // Build compiles the file of a main package inside the tree of that release, and returns the path of the program. The
 // program may import the built-in locks. It needs git and the project's history.
