@@ -4,7 +4,7 @@
 // on the simulator.
 package faultkind
 
-// Row is all that is known about a kind of fault, except how it is injected.
+// Row describes a kind of fault. It does not say how the fault is injected.
 type Row struct {
 	// Name is the fixed words of the syntax, as histories record them.
 	Name string
