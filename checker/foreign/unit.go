@@ -23,19 +23,33 @@ func ParseTimeUnit(name string) (time.Duration, error) {
 // NoteTimeUnit refuses a unit that cannot apply to the file. Without one, it notes the assumption of nanoseconds and
 // the resulting span, by which a wrong unit shows.
 func (r *Recording) NoteTimeUnit() error {
-	hasTimes := r.Format != Picklock && !r.Assumed.Has(NoTimes)
 	switch {
-	case r.timeUnit == 0 && hasTimes:
-		span := r.Events[len(r.Events)-1].Time - r.Events[0].Time
-		r.remark(fmt.Sprintf("times are nanoseconds, so the history spans %v; --time-unit changes that", span))
+	case r.assumesUnit():
+		r.remark(fmt.Sprintf("times are nanoseconds, so the history spans %v; --time-unit changes that", r.span()))
 	case r.timeUnit == 0, r.timeUnit == time.Nanosecond && r.Format == Picklock:
 	case r.Format == Picklock:
 		return errors.New("picklock's format is always in nanoseconds; pass the unit to convert, with the original file")
-	case !hasTimes:
+	case r.Assumed.Has(NoTimes):
 		return errors.New(`no operation has the key "time"`)
 	}
 	return nil
 }
+
+// CheckScale refuses to compare an option's duration with times of an assumed unit, if the whole history is shorter
+// than a thousandth of it. They probably have another unit, and the verdict would rest on the guess.
+func (r *Recording) CheckScale(option string, d time.Duration) error {
+	if !r.assumesUnit() || r.span() >= d/1000 {
+		return nil
+	}
+	return fmt.Errorf("as nanoseconds its times span only %v, beside %s %v: name their unit, as with --time-unit ms",
+		r.span(), option, d)
+}
+
+func (r *Recording) assumesUnit() bool {
+	return r.timeUnit == 0 && r.Format != Picklock && !r.Assumed.Has(NoTimes)
+}
+
+func (r *Recording) span() time.Duration { return r.Events[len(r.Events)-1].Time - r.Events[0].Time }
 
 // duration reads a number in a unit, which can have a fraction unless it is nanoseconds. If v is no such number, it
 // says what it should be.

@@ -176,6 +176,10 @@ func (c *checkCommand) check(stdin io.Reader, name string) (*checked, error) {
 	if err != nil {
 		return nil, err
 	}
+	err = cmp.Or(r.CheckScale("--lease", c.lease), r.CheckScale("--liveness-bound", c.LivenessBound))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
 	with := c.Checker
 	if with.Object = cmp.Or(c.Object, r.Object); with.Object != foreign.Lock && (c.trim != "" || c.page != "") {
 		return nil, cli.Usage("--trim and --page are only for locks, and %s is the history of a %s", name, with.Object)
