@@ -40,7 +40,7 @@ var (
 	CodePanicOther = define(Kind{
 		Name:         "code/panic/other",
 		About:        "the lock has a fatal error",
-		aboutWork:    "the [subject] fails with an error that nothing handles",
+		aboutWork:    "the [subject] has a fatal error",
 		needs:        when(has(Aborted, as(lockcode.Panic))),
 		FixedInPlace: true,
 		Repair:       handleFatalError,
