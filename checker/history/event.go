@@ -115,8 +115,8 @@ type Event struct {
 	// Endless says of an invocation that its call had not returned Checks.OpenFor after the end of the workload,
 	// although all requests of its machine had been answered.
 	Endless bool `json:"endless,omitzero"`
-	// Lingers says of the release of a job that it was open at the end of the workload, and then went on sleeping or
-	// polling without a request for the lock.
+	// Lingers says of the release of a job that it was open at the end of the workload, and then went on polling for
+	// keys that the job had not written, or slept until some call returned.
 	Lingers bool `json:"lingers,omitzero"`
 	// Read says that an acquire or release is that of a reader of a read-write lock.
 	Read bool `json:"read,omitzero"`

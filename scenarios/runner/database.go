@@ -86,6 +86,10 @@ func (d *database) Command(args []string) (any, []byte, bool) {
 		}
 		r.world.Changed()
 	}
+	if !r.asserting {
+		_, isWritten := d.values[a.Key]
+		r.forCallsOf(a.by, func(call *functionCall) { call.asked.count(isWritten) })
+	}
 	if e.Key, e.Value = visible.Text(e.Key), visible.Text(e.Value); !r.asserting && r.world.Now() >= 0 {
 		r.noteEntered(a.by.add(e), a.stack)
 	}

@@ -68,8 +68,7 @@ type functionCall struct {
 	enteredStandIn, workSucceeded bool
 	// lockRequests counts the requests for a lock key that its machine has sent during the call.
 	lockRequests int
-	// sharedRequests counts those, and the requests for any other key that a machine has written.
-	sharedRequests int
+	asked        keyRequests
 	// wroteUntested says that it has written a key which is known neither as a lock nor as data.
 	wroteUntested bool
 

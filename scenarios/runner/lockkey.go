@@ -46,11 +46,13 @@ func (r *run) noteWrite(by *client, key string) {
 // noteRequest tells the calls of a machine that it has sent a request for some keys, and whether that reads or writes
 // the lock.
 func (r *run) noteRequest(by *client, meetsLock bool, keys ...string) {
-	if !meetsLock && !slices.ContainsFunc(keys, func(key string) bool { return r.written[key] }) {
+	shared := meetsLock || slices.ContainsFunc(keys, func(key string) bool { return r.written[key] })
+	hasKey := slices.ContainsFunc(keys, func(key string) bool { return key != "" })
+	if !shared && !hasKey {
 		return
 	}
 	r.forCallsOf(by, func(call *functionCall) {
-		call.sharedRequests++
+		call.asked.count(shared)
 		if meetsLock {
 			call.lockRequests++
 		}

@@ -36,16 +36,37 @@ type openCall struct {
 	served time.Duration
 	// silences counts the searches that have found a moment at which nothing worked for it.
 	silences int
-	// hindered and sharedRequests, which is that of its job's call, are as at the end of the workload.
-	hindered       bool
-	sharedRequests int
+	// hindered and asked, which is that of its job's call, are as at the end of the workload.
+	hindered bool
+	asked    keyRequests
+}
+
+// keyRequests counts what a machine has asked of the servers and the store during a call.
+type keyRequests struct {
+	// shared are for a key that the job writes. Any such key can be a lock that the experiments have not proved.
+	shared  int
+	foreign int
+}
+
+func (k *keyRequests) count(shared bool) {
+	if shared {
+		k.shared++
+	} else {
+		k.foreign++
+	}
 }
 
 // isDoneWithLock reports whether it is the call of a job that has worked, and since the end of the workload has asked
-// for nothing that the job writes. Any such key can be a lock that the experiments have not proved.
+// for nothing that the job writes.
 func (call openCall) isDoneWithLock() bool {
 	job := call.by.function
-	return job != nil && call.Kind == faults.Release && job.sharedRequests == call.sharedRequests
+	return job != nil && call.Kind == faults.Release && job.asked.shared == call.asked.shared
+}
+
+// awaitsOutsider reports whether such a call has asked for a key that only somebody else can write. A call that asks
+// for nothing waits for its own process, as for a renewer that has died.
+func (call openCall) awaitsOutsider() bool {
+	return call.isDoneWithLock() && call.by.function.asked.foreign > call.asked.foreign
 }
 
 // awaitOpenCalls lets the world go on. Open calls are overdue if all of them outlast the patience or the events.
@@ -80,7 +101,8 @@ func (r *run) awaitOpenCalls() {
 		r.seekSilence(open, start+patience, progressed)
 	}
 	for _, call := range open {
-		if call.isDoneWithLock() && call.silences < len(searches) && !call.hindered {
+		isBusy := call.awaitsOutsider() || call.isDoneWithLock() && progressed()
+		if isBusy && call.silences < len(searches) && !call.hindered {
 			r.recorder.history.Events[call.Index-1].Lingers = true
 		}
 	}
@@ -114,7 +136,7 @@ func (r *run) awaitOpenCalls() {
 				return broken() || r.runaway.allSteps > lastEvent+roundEvents || !call.IsUnderWay()
 			})
 		}
-		if call.isDoneWithLock() && call.silences < len(searches) {
+		if call.awaitsOutsider() && call.silences < len(searches) {
 			polls := r.stillPolls(call, broken)
 			if polls { // its limit may lie beyond the events
 				continue
@@ -182,7 +204,7 @@ func (r *run) openCalls() (open []openCall) {
 		if call := c.calls.Latest(); call != nil && call.Index > 0 && call.IsUnderWay() && !c.calls.Dead {
 			next := openCall{Call: call, by: c}
 			if c.function != nil {
-				next.sharedRequests = c.function.sharedRequests
+				next.asked = c.function.asked
 			}
 			open = append(open, next)
 		}

@@ -62,12 +62,18 @@ func (b *billing) awaitReceipt(ctx context.Context) error {
 		polls = 2
 	}
 	for range polls {
-		if b.bug == "waits for its lock again" { // XX never sets a free lock
+		switch b.bug {
+		case "waits for its lock again": // XX never sets a free lock
 			b.db.SetXX(ctx, b.key, "again", jobLease)
-		} else if b.bug == "waits for a second lock" { // its own first attempt has taken that
+		case "waits for a second lock": // its own first attempt has taken that
 			b.db.SetNX(ctx, "statistics", "taken", 0)
-		} else if b.db.Exists(ctx, "receipt").Val() == 1 {
-			break
+		case "waits for a lock in the store":
+			b.m.Store().CompareAndSwap(ctx, "statistics", "", "taken")
+		case "waits for its own process": // as for a flag that nothing sets
+		default:
+			if b.db.Exists(ctx, "receipt").Val() == 1 {
+				return err
+			}
 		}
 		time.Sleep(jobLease)
 	}

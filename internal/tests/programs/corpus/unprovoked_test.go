@@ -53,6 +53,14 @@ var unprovokedRows = []row{
 		design: receiptJob, bug: "waits for a second lock", scenario: afterFailedWork,
 		defect: "stuck/open/polling", blames: "billing.awaitReceipt",
 	},
+	{
+		design: receiptJob, bug: "waits for a lock in the store", scenario: afterFailedWork,
+		defect: "stuck/open/silent", blames: "billing.awaitReceipt",
+	},
+	{
+		design: receiptJob, bug: "waits for its own process", scenario: afterFailedWork,
+		defect: "stuck/open/silent", blames: "billing.awaitReceipt",
+	},
 	{design: openCall("Job"), scenario: afterFailedWork, warning: scenarios.HungCall},
 	{design: openCall("SleepsBesideHeartbeat"), scenario: afterFailedWork, warning: scenarios.HungCall},
 	{design: openCall("PollsForFiveMinutes"), scenario: afterFailedWork, warning: scenarios.HungCall},
