@@ -38,7 +38,7 @@ func (r *Recording) NoteTimeUnit() error {
 // CheckScale refuses to compare an option's duration with times of an assumed unit, if the whole history is shorter
 // than a thousandth of it. They probably have another unit, and the verdict would rest on the guess.
 func (r *Recording) CheckScale(option string, d time.Duration) error {
-	if !r.assumesUnit() || r.span() >= d/1000 {
+	if !r.assumesUnit() || r.span() == 0 || r.span() >= d/1000 {
 		return nil
 	}
 	return fmt.Errorf("as nanoseconds its times span only %v, beside %s %v: name their unit, as with --time-unit ms",

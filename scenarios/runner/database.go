@@ -58,15 +58,27 @@ func (s standIn) Store(ctx context.Context, a declared.Access) string {
 		return ""
 	}
 	ticket, access := fmt.Sprint(c.number, ".", c.accesses.Add(1)), pendingAccess{a, c, c.source(ctx)}
+	origin := originOf(ctx)
 	c.do(func() {
 		if call != nil {
 			access.by = call.thread
+		}
+		if origin != nil {
+			c.run.database.count(origin, a.Key)
 		}
 		c.run.database.pending[ticket] = access
 	})
 	reply, _ := c.store.Do(c.process.Context(), a.Command, a.Key, a.Value, ticket) // it fails only with the machine
 	before, _ := reply.(string)
 	return before
+}
+
+// count notes an access of a call. A key that the job has written can be a further lock.
+func (d *database) count(call *functionCall, key string) {
+	call.accesses++
+	if _, isWritten := d.values[key]; isWritten {
+		call.sharedRequests++
+	}
 }
 
 // Command implements sim.Session.
@@ -85,10 +97,6 @@ func (d *database) Command(args []string) (any, []byte, bool) {
 			d.writes = append(d.writes, storeWrite{a.by.node.Name(), a.Key, before, r.world.Now()})
 		}
 		r.world.Changed()
-	}
-	if !r.asserting {
-		_, isWritten := d.values[a.Key]
-		r.forCallsOf(a.by, func(call *functionCall) { call.asked.count(isWritten) })
 	}
 	if e.Key, e.Value = visible.Text(e.Key), visible.Text(e.Value); !r.asserting && r.world.Now() >= 0 {
 		r.noteEntered(a.by.add(e), a.stack)

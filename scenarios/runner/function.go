@@ -68,7 +68,10 @@ type functionCall struct {
 	enteredStandIn, workSucceeded bool
 	// lockRequests counts the requests for a lock key that its machine has sent during the call.
 	lockRequests int
-	asked        keyRequests
+	// sharedRequests counts those, and the requests for any other key that a machine has written, also in the store.
+	sharedRequests int
+	// accesses counts those of its own goroutines to the store.
+	accesses int64
 	// wroteUntested says that it has written a key which is known neither as a lock nor as data.
 	wroteUntested bool
 

@@ -46,13 +46,11 @@ func (r *run) noteWrite(by *client, key string) {
 // noteRequest tells the calls of a machine that it has sent a request for some keys, and whether that reads or writes
 // the lock.
 func (r *run) noteRequest(by *client, meetsLock bool, keys ...string) {
-	shared := meetsLock || slices.ContainsFunc(keys, func(key string) bool { return r.written[key] })
-	hasKey := slices.ContainsFunc(keys, func(key string) bool { return key != "" })
-	if !shared && !hasKey {
+	if !meetsLock && !slices.ContainsFunc(keys, func(key string) bool { return r.written[key] }) {
 		return
 	}
 	r.forCallsOf(by, func(call *functionCall) {
-		call.asked.count(shared)
+		call.sharedRequests++
 		if meetsLock {
 			call.lockRequests++
 		}

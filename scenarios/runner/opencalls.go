@@ -36,37 +36,23 @@ type openCall struct {
 	served time.Duration
 	// silences counts the searches that have found a moment at which nothing worked for it.
 	silences int
-	// hindered and asked, which is that of its job's call, are as at the end of the workload.
-	hindered bool
-	asked    keyRequests
-}
-
-// keyRequests counts what a machine has asked of the servers and the store during a call.
-type keyRequests struct {
-	// shared are for a key that the job writes. Any such key can be a lock that the experiments have not proved.
-	shared  int
-	foreign int
-}
-
-func (k *keyRequests) count(shared bool) {
-	if shared {
-		k.shared++
-	} else {
-		k.foreign++
-	}
+	// These are as at the end of the workload. The counts are those of its job's call.
+	hindered       bool
+	sharedRequests int
+	ownRequests    int64
 }
 
 // isDoneWithLock reports whether it is the call of a job that has worked, and since the end of the workload has asked
-// for nothing that the job writes.
+// for nothing that the job writes. Any such key can be a lock that the experiments have not proved.
 func (call openCall) isDoneWithLock() bool {
 	job := call.by.function
-	return job != nil && call.Kind == faults.Release && job.asked.shared == call.asked.shared
+	return job != nil && call.Kind == faults.Release && job.sharedRequests == call.sharedRequests
 }
 
-// awaitsOutsider reports whether such a call has asked for a key that only somebody else can write. A call that asks
-// for nothing waits for its own process, as for a renewer that has died.
+// awaitsOutsider reports whether such a call has itself asked a server or the store for something else. A call that
+// asks for nothing waits for its own process, as for a renewer that has died.
 func (call openCall) awaitsOutsider() bool {
-	return call.isDoneWithLock() && call.by.function.asked.foreign > call.asked.foreign
+	return call.isDoneWithLock() && call.Own+call.by.function.accesses > call.ownRequests
 }
 
 // awaitOpenCalls lets the world go on. Open calls are overdue if all of them outlast the patience or the events.
@@ -204,7 +190,7 @@ func (r *run) openCalls() (open []openCall) {
 		if call := c.calls.Latest(); call != nil && call.Index > 0 && call.IsUnderWay() && !c.calls.Dead {
 			next := openCall{Call: call, by: c}
 			if c.function != nil {
-				next.asked = c.function.asked
+				next.sharedRequests, next.ownRequests = c.function.sharedRequests, call.Own+c.function.accesses
 			}
 			open = append(open, next)
 		}

@@ -6,6 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/impl"
 )
 
 // share has one caller do the work. The others wait until it has announced its success, or else do the work themselves.
@@ -69,7 +72,7 @@ func (b *billing) awaitReceipt(ctx context.Context) error {
 			b.db.SetNX(ctx, "statistics", "taken", 0)
 		case "waits for a lock in the store":
 			b.m.Store().CompareAndSwap(ctx, "statistics", "", "taken")
-		case "waits for its own process": // as for a flag that nothing sets
+		case "waits for its own process", "waits beside a routine": // as for a flag that nothing sets
 		default:
 			if b.db.Exists(ctx, "receipt").Val() == 1 {
 				return err
@@ -78,6 +81,24 @@ func (b *billing) awaitReceipt(ctx context.Context) error {
 		time.Sleep(jobLease)
 	}
 	return err
+}
+
+// receiptBesideRoutine is awaitReceipt in a process that keeps reading its settings.
+var receiptBesideRoutine = &design{name: "job-receipt-routine", quiet: true, function: newReceiptBesideRoutine}
+
+func newReceiptBesideRoutine(bug, name string) (impl.Entry, error) {
+	job := picklock.Job{Lease: jobLease, Longest: jobLease * 7 / 10}
+	job.New = func(m *picklock.Machine) (func(context.Context) error, error) {
+		b, running := &billing{m: m, bug: bug, key: jobKey, db: variant.client(m)}, processContext(m)
+		go func() {
+			for sleepUnlessDone(running, 10*jobLease) {
+				b.db.Get(running, "settings")
+				m.Store().Get(running, "settings")
+			}
+		}()
+		return b.awaitReceipt, nil
+	}
+	return job.Entry(name)
 }
 
 // insist repeats an acquire that has ended in an error.

@@ -61,6 +61,10 @@ var unprovokedRows = []row{
 		design: receiptJob, bug: "waits for its own process", scenario: afterFailedWork,
 		defect: "stuck/open/silent", blames: "billing.awaitReceipt",
 	},
+	{
+		design: receiptBesideRoutine, bug: "waits beside a routine", scenario: afterFailedWork,
+		defect: "stuck/open/silent", blames: "billing.awaitReceipt",
+	},
 	{design: openCall("Job"), scenario: afterFailedWork, warning: scenarios.HungCall},
 	{design: openCall("SleepsBesideHeartbeat"), scenario: afterFailedWork, warning: scenarios.HungCall},
 	{design: openCall("PollsForFiveMinutes"), scenario: afterFailedWork, warning: scenarios.HungCall},
