@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"flag"
+	"fmt"
+	"io"
 	"net"
 	"os"
 	"os/exec"
@@ -78,6 +80,11 @@ func serve(t *testing.T, lock impl.Entry) error {
 
 // serveTasks runs the tasks for the named lock, or for any lock if name is empty.
 func serveTasks(t *testing.T, name string) error {
+	if answers.Writer == io.Discard && os.Getenv(locktest.DebugVariable) == "" {
+		fmt.Fprintln(os.Stderr, "the test binary has started itself again, and that process cannot answer picklock; "+
+			"call m.Run in TestMain if "+campaign.ServeVariable+" is set")
+		os.Exit(1) // a test that merely fails is repeated, while the parent waits
+	}
 	blockNameLookups()
 	defer launch.FlushInputs()
 	failedBefore := t.Failed() // the parent has run the same code and reports that

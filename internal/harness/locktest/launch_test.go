@@ -107,3 +107,19 @@ func TestWhole(t *testing.T) {
 	m.write("testdata/picklock/new.txt", "no regression case")
 	m.match(run(), `new\.txt.*FAIL`)
 }
+
+// The second process does not inherit the pipe for its answers.
+func TestWorkerThatStartsItselfAgain(t *testing.T) {
+	long.ForRelease(t)
+	m := newModule(t)
+	m.write("main_test.go", `package locks
+import ("os"; "os/exec"; "testing")
+func TestMain(m *testing.M) {
+	if os.Getenv("PICKLOCK_WORKER") == "" || os.Getenv("AGAIN") != "" { os.Exit(m.Run()) }
+	again := exec.Command(os.Args[0], os.Args[1:]...)
+	again.Env, again.Stdin, again.Stdout, again.Stderr = append(os.Environ(), "AGAIN=1"), os.Stdin, os.Stdout, os.Stderr
+	again.Run()
+	os.Exit(again.ProcessState.ExitCode())
+}`)
+	m.expect(map[string]string{"Correct": `has started itself again.*call m.Run in TestMain.*--- FAIL`}, "-timeout=5m")
+}
