@@ -76,6 +76,25 @@ func TestPythonRaisesOnce(t *testing.T) {
 	}
 }
 
+// A programming error in an asyncio task ends the run, unless the code that awaits the task handles it.
+func TestPythonErrorsOfTasks(t *testing.T) {
+	s := startPythonJobs(t)
+	const returns = `\n--\n.* return info .*s +\n.* acquire fail .*\n\d+$`
+	for names, want := range map[string]string{
+		"Caught GroupedAndCaught": `^handled` + returns,
+		"Gathered":                `^\[KeyError\('region'\)\]` + returns,
+		"GatheredBesideStubs":     `unsupported .*KeyError: 'region'; a stub`,
+		"Uncaught Forgotten Grouped GroupedOnOwnLoop": `abort .* panic KeyError: 'region'`,
+	} {
+		for name := range strings.FieldsSeq(names) {
+			got := playJob(t, s.named(name), "run 1ms", "")
+			if !regexp.MustCompile(want).MatchString(got) {
+				t.Errorf("%s: want %s, got:\n%s", name, want, got)
+			}
+		}
+	}
+}
+
 func TestPythonUnmatchedReplacement(t *testing.T) {
 	got := startPythonJobs(t).sentBy(t, "newjob", "Unmatched", "unmatched", newEvent("sources", 0))
 	if len(got) != 1 || got[0].text != "mistyped" {

@@ -113,10 +113,10 @@ def _watched_task(loop: asyncio.AbstractEventLoop, coroutine: Any, **options: An
     return task
 
 
-def _check(task: asyncio.Task[Any]) -> None:
-    """Reports a defect in a background task, which asyncio would mention only when the task is collected."""
+def _check(task: Any) -> None:
+    """Reports a defect in a task that nobody awaits, which asyncio would mention only when the task is collected."""
     error = None if task.cancelled() else task._exception  # without marking it as retrieved
-    if error and stacks.is_defect(error):
+    if error and (stacks.is_artifact(error) if task._asyncio_awaited_by else stacks.is_defect(error)):
         stacks.abort(error)
 
 

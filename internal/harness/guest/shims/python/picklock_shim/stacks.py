@@ -230,10 +230,17 @@ def follows_fault(error: BaseException) -> bool:
     )
 
 
+def is_artifact(error: BaseException) -> bool:
+    """Whether a hidden native module or a stub may have caused an error, which production would then not have."""
+    return bool(native_cause(error)) or scheduler.machine.may_be_made_up(error)
+
+
 def is_defect(error: BaseException) -> bool:
     """Whether an error ends the run."""
-    if native_cause(error) or scheduler.machine.may_be_made_up(error):
+    if is_artifact(error):
         return True
+    if isinstance(error, BaseExceptionGroup):
+        return any(map(is_defect, error.exceptions))
     if not isinstance(error, DEFECTS):
         return False
     paths = [frame.f_code.co_filename for frame, _ in traceback.walk_tb(error.__traceback__)]
@@ -275,6 +282,8 @@ def _arose_in_import(error: BaseException) -> bool:
 
 def abort(error: BaseException) -> None:
     """Ends the run with a failure of the lock's code."""
+    while isinstance(error, BaseExceptionGroup) and any(map(is_defect, error.exceptions)):
+        error = next(filter(is_defect, error.exceptions))
     kind = "exit" if isinstance(error, SystemExit) else "assertion" if isinstance(error, AssertionError) else "panic"
     if native := native_cause(error):
         report("refuse 0", str(native), of_error(error))
